@@ -1,11 +1,14 @@
 /** A user follows the README, and then loses the keychain, the home folder or the computer. No command gets `--data`. */
+
 import { execFile } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { stopBackground } from '../../node-core/bin/client/stop.ts'
 import { SHEET_NAME } from '../../node-core/contract/recovery-sheet.ts'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { type Machine, newMachine, warmMachine } from '../kit/nodes/machine.ts'
 import { PASSPHRASE, writeQuickKeychain } from '../kit/nodes/quick-keychain.ts'
@@ -166,4 +169,47 @@ it('merges this computer’s library when it is paired with --merge', slow, asyn
   expect((await joining).stderr).toContain('Merged 1 conversation')
   expect((await laptop.done(['status', '--json'])).json().status.account.did).toBe(desktop.did)
   expect((await laptop.done(['list', '--json'])).json().items).toMatchObject([{ title: 'File the return', private: true }])
+})
+
+/** A machine with two sessions, and the command that restores their backup over whatever it holds by then. */
+async function backedUp() {
+  const machine = forTest(await warmMachine())
+  const [words, backup] = [join(machine.folder, 'words'), join(machine.folder, 'one.backup')]
+  writeFileSync(words, newPhrase(randomBytes))
+  await machine.done(['account', 'recover', '--phrase-file', words])
+  async function add(n: number, title: string): Promise<void> {
+    writeFileSync(join(machine.folder, `${n}.jsonl`), session(sessionId(n), title))
+    await machine.done(['import', `${n}.jsonl`])
+  }
+  await add(1, 'Dye')
+  await add(2, 'Warp')
+  await machine.done(['backup', backup])
+  async function list() {
+    const items: { id: string; title: string }[] = (await machine.done(['list', '--json'])).json().items
+    return items.sort((a, b) => a.title.localeCompare(b.title))
+  }
+  return { machine, add, list, restore: () => machine.done(['restore', backup, '--phrase-file', words, '--merge']) }
+}
+
+it('keeps later sessions, deletions and Private rules when an account’s own backup is merged', slow, async () => {
+  const { machine, add, list, restore } = await backedUp()
+  const [dye = '', warp = ''] = (await list()).map(({ id }) => id)
+  await machine.done(['delete', dye, '--yes'])
+  await machine.done(['project', 'private', warp])
+  await add(3, 'Weave')
+  await restore()
+  expect(await list()).toMatchObject([
+    { title: 'Warp', private: true },
+    { title: 'Weave', private: false },
+  ])
+})
+
+it('restores over a database that does not open, which it keeps', slow, async () => {
+  const { machine, list, restore } = await backedUp()
+  const ruined = 'no database'.repeat(1000)
+  writeFileSync(join(machine.data, 'store.db'), ruined)
+  expect((await restore()).stderr).toContain('nothing was taken from it')
+  expect(await list()).toHaveLength(2)
+  const kept = readdirSync(machine.data).find((name) => name.startsWith('before-restore-')) ?? ''
+  expect(readFileSync(join(machine.data, kept, 'store.db'), 'utf8')).toBe(ruined)
 })

@@ -19,7 +19,7 @@ export async function runPendingMerge(node: VivimNode, folder: string, keychain:
     if (!(await fileSize(join(folder, storeMember)))) throw new VivimError('storage-corrupt')
     await using previous = await createNode({ ...config, dataDirectory: folder }, { keychain, logger })
     const sheet = previous.accounts.includes(did) ? '' : ' Its recovery sheet no longer applies: keep the one of this account.'
-    outcome = `Merging the previous library, which is kept in ${folder}.${sheet}`
+    outcome = `Merging ${folder}.${sheet}`
     await mergeLibraries(previous.forMerging(), into)
   } catch (error) {
     if (outcome !== undefined || !isVivimError(error, 'storage-corrupt', 'seal-broken')) {

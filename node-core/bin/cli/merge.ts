@@ -12,16 +12,16 @@ export const mergeOption = {
   merge: { type: 'boolean', summary: 'sets this computer’s library aside, and imports its conversations' },
 } as const satisfies Options
 
-/** False without a terminal. */
-export async function asksToMerge(context: Context): Promise<boolean> {
+/** Says what merging does, and asks unless `--merge` was given. False if nobody can be asked. */
+export async function agreesToMerge(context: Context, isGiven: boolean): Promise<boolean> {
   const { terminal, dataDirectory } = context
-  if (!terminal.interactive || terminal.json) return false
+  if (terminal.json || !(isGiven || terminal.interactive)) return isGiven
   terminal.say(`There is already a library in ${oneLine(dataDirectory)}.`)
   terminal.say(
     'Merging imports its conversations, notes and Private rules. Its profile, friends and posts stay behind, in a copy that is kept.',
   )
   terminal.say('If it is another account, its recovery sheet no longer applies.')
-  return await agrees(context, 'Merge it?')
+  return isGiven || (await agrees(context, 'Merge it?'))
 }
 
 /** Waits for the import that the node has queued. Error: `conflict` if the merge failed. */

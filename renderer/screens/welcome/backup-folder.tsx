@@ -17,8 +17,8 @@ import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
-/** `children` are further buttons. */
-export function BackupFolder({ children }: { children?: ReactNode }) {
+/** `kind` is that of the first button, until a folder is chosen. `children` are further buttons. */
+export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'primary'; children?: ReactNode }) {
   const text = useText()
   const host = useHost()
   const { state } = useOwnerState()
@@ -49,13 +49,23 @@ export function BackupFolder({ children }: { children?: ReactNode }) {
       <ActionError error={error} />
       <Actions>
         {plan.folder === null &&
-          places?.map(({ name, path }) => (
-            <Button key={path} title={path} disabled={pending} onClick={() => run(() => choose(path))}>
+          places?.map(({ name, path }, at) => (
+            <Button
+              key={path}
+              kind={at === 0 ? kind : 'plain'}
+              title={path}
+              disabled={pending}
+              onClick={() => run(() => choose(path))}
+            >
               {text('protect.place', { name })}
             </Button>
           ))}
         {mayBrowse ? (
-          <Button disabled={pending} onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}>
+          <Button
+            kind={plan.folder === null && places?.length === 0 ? kind : 'plain'}
+            disabled={pending}
+            onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}
+          >
             {text(plan.folder === null ? 'welcome.folder' : 'welcome.folder.change')}
           </Button>
         ) : (

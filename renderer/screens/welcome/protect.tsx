@@ -23,7 +23,7 @@ export default function Protect() {
       <PageHead title={text('protect.title')} lead={text('protect.lead')} />
       {plan && (
         <PageSection title={text('settings.backup.own')}>
-          <BackupFolder>
+          <BackupFolder kind={isAsked ? 'primary' : 'plain'}>
             {isAsked && (
               <Button kind="quiet" onClick={() => decline.mutate({ folder: null, every: plan.every, keep: plan.keep })}>
                 {text('protect.decline')}

@@ -136,7 +136,7 @@ export default function Welcome() {
           <p className={css.lead}>
             {text('protect.lead')} {text('welcome.backup.text')}
           </p>
-          <BackupFolder />
+          <BackupFolder kind="primary" />
           <MakeBackup kind="plain" />
           {buttons('paste', 'phrase', hasFolder)}
         </div>

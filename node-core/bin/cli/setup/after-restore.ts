@@ -45,7 +45,9 @@ export async function afterRestore(context: Context, backups: string | undefined
   }
   terminal.say('')
   await step(async () => {
-    if ((await setupCommand.run({ values: { yes }, words: [] }, context)) !== 0) isIncomplete = true
+    // A backup does not say what the agents were allowed to read.
+    const values = yes ? { yes, reads: 'sessions' } : {}
+    if ((await setupCommand.run({ values, words: [] }, context)) !== 0) isIncomplete = true
   })
   if (!yes) {
     terminal.say(`\n${connectCommand.more}`)

@@ -7,7 +7,7 @@ import { isComputerLink } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
-import { asksToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
+import { agreesToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -66,7 +66,7 @@ const add = command({
     if (!values.merge && isComputerLink(url) && (await replaceAccount(context, node, request, false))) return 0
     // An account that never had a second device cannot be the other node's.
     const isAlone = (await node.call('account.get', {}, context.signal)).devices.length === 1
-    if (values.merge || (isAlone && (await asksToMerge(context)))) {
+    if ((values.merge || isAlone) && (await agreesToMerge(context, values.merge))) {
       const started = Date.now()
       await replaceAccount(context, node, request, true)
       await node[Symbol.asyncDispose]()

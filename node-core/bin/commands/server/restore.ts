@@ -10,7 +10,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
-import { asksToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
+import { agreesToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { foregroundNode } from '../../client/connect.ts'
 import { storeState } from '../../secrets/lost-store.ts'
@@ -41,7 +41,7 @@ export const restoreCommand = command({
         'A node is running on that data directory. Stop it, or restore into another (--data DIR).',
       )
     const merges = await hasLibrary(config.dataDirectory)
-    if (merges && !values.merge && !(await asksToMerge(context)))
+    if (merges && !(await agreesToMerge(context, values.merge)))
       throw new VivimError(
         'store-exists',
         `${config.dataDirectory} already contains a library. Give --merge to keep its conversations, or restore into another directory (--data DIR).`,
