@@ -29,13 +29,11 @@ const kinds = {
     text: 'This computer was revoked, so it is read-only.',
     action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',
     screen: '/settings/devices',
-    losesHistory: true,
   },
   'device-forked': {
     text: 'This computer is read-only, because its key was used in two places, as by a copy of its data folder.',
     action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',
     screen: '/settings/devices',
-    losesHistory: true,
   },
   'keys-missing': {
     text: 'The keys of an account on this node are not in the keychain.',

@@ -20,7 +20,7 @@ export function Command({ line, ...props }: LineProps) {
 export function useAddressed(): (line: string) => string {
   const options = useStatus().data?.commandOptions ?? ''
   // A restore needs an empty directory, never this node's.
-  return (line) => (/ (--data|--help|restore)\b/.test(line) ? line : line + options)
+  return (line) => (/ (--data|--help)\b/.test(line) ? line : line + options)
 }
 
 /** Like {@link Command}, without this node’s options. Screens without a session must use it. */

@@ -86,14 +86,18 @@ it('writes a backup to the file chosen in the browser’s save dialog', async ()
   expect(Buffer.concat(file.chunks).subarray(0, 4).toString()).toBe('VIVB')
 })
 
-it('names a new data directory in every restore command, because the node’s own already holds an account', async () => {
+it('restores a backup into the node’s own data directory, and the phrase alone into a new one', async () => {
   await openSetting(node, 'Restore an existing account…')
   await user.click(screen.getByRole('link', { name: 'Restore an existing account…' }))
   await screen.findByRole('heading', { name: 'Restore your data' })
   const commands = () => screen.queryAllByText(/^vivim /, { selector: 'main code' }).map(({ textContent }) => textContent)
   await expect
     .poll(commands)
-    .toEqual(['vivim restore FILE --data DIR', 'vivim account recover --data DIR', 'vivim serve --data DIR'])
+    .toEqual([
+      expect.stringMatching(/^vivim restore FOLDER --data .*vivim-social/),
+      'vivim account recover --data DIR',
+      'vivim serve --data DIR',
+    ])
 })
 
 it('schedules backups only to a folder that exists', async () => {

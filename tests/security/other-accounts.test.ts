@@ -39,7 +39,7 @@ const otherFields = new Set(
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
   approve number messages retoldBy meaning
   approved notices phone assistant document ask
-  stream subscription route input place pictures site stopped discardProfile
+  stream subscription route input place pictures site stopped discardProfile merge all
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge

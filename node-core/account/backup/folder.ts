@@ -93,7 +93,7 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
   if (`${resolve(folder)}/`.startsWith(`${resolve(dataDirectory)}/`))
     throw new VivimError('bad-request', 'path: backups inside the data directory would be lost with it.')
   const names = await readdir(folder).catch(() => undefined)
-  if (!names) throw new VivimError('bad-request', 'path: there is no such folder, or it cannot be read.')
+  if (!names) throw new VivimError('bad-request', 'The backup folder is not there, or cannot be read.')
 }
 
 const hashOf = (damage: readonly string[]): string =>

@@ -119,7 +119,6 @@ export async function createBackups(
               if (single) yield* accountBackupBytes(await checked(account), accountOf(account), created, signal)
               else yield* backupBytes(await checked(), { copy: 'handing-out.db', created, ...limits }, signal)
               operations?.succeeded('backup')
-              if (!single) await schedule.noteManual()
             } catch (error) {
               operations?.failed('backup', error)
               throw error

@@ -126,6 +126,7 @@ export async function resetMachineState(storage: Transactor, random: RandomBytes
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)
+      await tx.run('DELETE FROM problem WHERE account = ?', [id])
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }
@@ -134,7 +135,6 @@ export async function resetMachineState(storage: Transactor, random: RandomBytes
       'DELETE FROM api_token',
       'DELETE FROM watched_folder',
       'DELETE FROM watched_file',
-      'DELETE FROM problem',
     ])
       await tx.run(ofMachine)
   })
