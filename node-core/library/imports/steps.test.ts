@@ -61,6 +61,12 @@ describe('a step', () => {
     expect(commandsOf(stated('github-copilot', [...started, ...ended]))).toEqual(['failed: make'])
   })
 
+  it('did not run if Cline wrote it as XML without a result', () => {
+    const [part] = stated('cline', [{ type: 'text', text: '<execute_command><command>make</command></execute_command>' }])
+      .messages[0].parts
+    expect(part.steps).toEqual([{ kind: 'other', state: 'not-run' }])
+  })
+
   it('fits the schema for any source, tool and input', () => {
     const names =
       'exec edit edit_file terminal run_commands run_command run_in_terminal apply_diff replace_file_content constructor'

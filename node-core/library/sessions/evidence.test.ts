@@ -37,6 +37,7 @@ it.each([
   ['done', 'error: reader offline\n 31 pass\n 0 fail', 'passed'],
   ['done', ' 30 pass\n 1 fail', 'failed'],
   ['failed', ' 31 pass\n 0 fail', 'failed'],
+  ['failed', "error: unknown option '--all'", undefined],
   ['unknown', 'Starting', undefined],
 ] as const)('judges a check in the state %s with the output %j', (state, output, result) =>
   expect(resultOf(signature('bun test | tail'), { state, output })).toBe(result),

@@ -130,11 +130,13 @@ const failedTotal =
   /^[ \t]*(?:--- )?FAIL(?:ED)?\b|error TS\d|\b[1-9]\d* (?:fail(?:ed|ing|ures?)?\b|errors?(?: in |[.,]|$))|^[#ℹ] fail [1-9]|ERROR task failed|ELIFECYCLE|Failed to compile|could not compile|BUILD FAIL/m
 const passedTotal =
   /\b0 (?:fail(?:ed|ures)?|errors)\b|^[#ℹ] fail 0|\b\d+ pass(?:ed|ing)?\b|^(?:ok|OK|PASS)\b|(?:ompiled|built) (?:successfully|in )|All checks passed|BUILD SUCCE|^ *Finished /m
+/** The check was called wrongly, and checked nothing. */
+const misspelt = /^error: (?:unknown|unrecognized|unexpected) (?:option|argument|flag)/im
 const loggedError = /^\S+:\d+:\d+: (?!warning)|^error(?:\[\w+\])?:|^Traceback |command not found|^npm (?:ERR!|error) /m
 
 /** A pipe into `tail` hides the exit code, so a check's output counts too. Its totals outrank what it logged on the way. */
 export function resultOf({ checks }: Signature, { state, output }: Ending): 'passed' | 'failed' | undefined {
-  if (state === 'not-run') return undefined
+  if (state === 'not-run' || (state === 'failed' && checks.length > 0 && misspelt.test(output))) return undefined
   if (state === 'failed') return 'failed'
   if (checks.length > 0) {
     if (failedTotal.test(output)) return 'failed'

@@ -34,7 +34,7 @@ const runCommands: ToolReader = (input, call) => {
   })
 }
 
-const heading = /^\s*\[(\w+)(?: for [\s\S]*?)?\] Result:\s*/
+const heading = /^\s*\[(\w+)(?: for [\s\S]*?)?\]\sResult:\s*/
 
 const frame: Frame = (result) => {
   const body = result.text.replace(heading, '')
@@ -83,7 +83,9 @@ function writtenSteps(written: string, message: Message, reply: Message | undefi
   const output = reply?.parts.flatMap((part) => (part.type === 'tool-result' ? part.text : [])).join('\n') ?? ''
   const name = heading.exec(output)?.[1] ?? 'attempt_completion'
   const body = inside(written, name)
-  if (body === undefined) return undefined
+  // A call that was interrupted is no closing answer.
+  if (body === undefined)
+    return lookUp(table.tools, /<\/(\w+)>$/.exec(written.trimEnd())?.[1]) && [{ kind: 'other', state: 'not-run' }]
   const fields = ['path', 'diff', 'content', 'result', ...(name === 'execute_command' ? ['command', 'cwd'] : [])]
   const input = Object.fromEntries(fields.map((field) => [field, inside(body, field) ?? null]))
   const call: Call = { part: { type: 'tool-call', name, input }, message, index: 0, result: undefined, reply }

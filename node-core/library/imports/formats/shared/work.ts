@@ -4,7 +4,7 @@ import { endingOf, type Frame } from '../../../../text/tools/endings.ts'
 import { readerByName } from '../../../../text/tools/inputs.ts'
 import type { Ending, Step } from '../../../../text/tools/step-types.ts'
 import { inputOf, isTool, pairResults, toolUnitOf } from '../../../../text/tools/steps.ts'
-import { lookUp, obj } from '../fields.ts'
+import { ident, lookUp, obj } from '../fields.ts'
 
 export interface Call {
   part: Extract<Part, { type: 'tool-call' }>
@@ -64,7 +64,7 @@ export const byTool =
     new Map(callsIn(messages).map((call) => [call.part, stepsOfCall(call, tools)]))
 
 export const exitedWith = (exit: Json | undefined): Partial<Ending> | undefined =>
-  typeof exit === 'number' ? { state: exit === 0 ? 'done' : 'failed', exit } : undefined
+  /^-?\d{1,10}$/.test(ident(exit) ?? '') ? { state: Number(exit) === 0 ? 'done' : 'failed', exit: Number(exit) } : undefined
 
 /** For a program that records no folder but the one that its reader gives as the project. */
 export const onlyProject = (): Record<string, never> => ({})
