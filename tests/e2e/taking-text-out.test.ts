@@ -142,7 +142,7 @@ it('offers Copy, Star, Note and Share for selected text', async () => {
   await bar.getByRole('button', { name: 'Star' }).click()
   await page.locator('[data-starred]', { has: words }).waitFor()
   await words.selectText()
-  await bar.getByRole('button', { name: 'Share' }).click()
+  await bar.getByRole('button', { name: 'Share', exact: true }).click()
   await page.getByRole('dialog').waitFor()
 })
 

@@ -256,6 +256,7 @@ export function SharedReader(props: SharedReaderProps) {
           }}
         </Feed>
         {props.footer && <div className={css.footer}>{props.footer}</div>}
+        {isCovered && <h1 className="visually-hidden">{title}</h1>}
         {pane && <div className={css.pane}>{pane}</div>}
         {hasOutline && (
           <Panel
