@@ -11,9 +11,10 @@ vivim stop
 
 # The hook starts the node. It must end and close its pipes within the agent's limit, while that node stays.
 node - <<'END'
+const [assert, { spawnSync }, os] = [require('node:assert'), require('node:child_process'), require('node:os')]
 const { command, timeout } = require(`${os.homedir()}/.codex/hooks.json`).hooks.SessionStart[0].hooks[0]
 const shell = process.platform === 'win32' ? 'powershell.exe' : true
-const { error, status, stdout } = child_process.spawnSync(command, { shell, input: '{}', timeout: timeout * 1000 })
+const { error, status, stdout } = spawnSync(command, { shell, input: '{}', timeout: timeout * 1000 })
 assert.deepEqual([error, status], [undefined, 0])
 assert.doesNotMatch(String(stdout), /systemMessage/)
 END

@@ -59,7 +59,7 @@ function runnerIn(folder: string) {
       return await command.run(given, createContext({ terminal, globals, environment, signal, folder, host, endpoint }))
     } catch (error) {
       // A sandbox also blocks the socket and the keychain, so a command can fail in any of these ways.
-      const mayBeSandbox = /^(?:internal|storage-|store-locked|keychain-unavailable)/.test(toProblem(error).code)
+      const mayBeSandbox = /^(?:internal|unavailable|storage-|store-locked|keychain-unavailable)/.test(toProblem(error).code)
       return fail((mayBeSandbox && data && sandboxError(data)) || error, terminal)
     }
   }
