@@ -51,7 +51,7 @@ export interface PostProps {
   marked?: { unit: number; lastUnit: number; id: string } | undefined
 }
 
-function turnsOf(units: readonly PostUnit[], prefix: string, marked: PostProps['marked']): Turn[] {
+function turnsOf(units: readonly PostUnit[], prefix: string, marked?: PostProps['marked']): Turn[] {
   const turns: Turn[] = []
   let message = ''
   for (const [index, shared] of units.entries()) {

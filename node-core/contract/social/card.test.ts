@@ -27,6 +27,14 @@ it('shows the first real answer without its lead-in, under its own question', ()
   })
 })
 
+it.each([
+  ['Baking is a rewarding craft with many traditions.', /^- Sift/],
+  ['No, rye flour does not need kneading.', /^No, rye/],
+])('starts at an answer’s list unless “%s” is a verdict', (opening, shown) => {
+  const content = contentOf(ask('Knead rye?'), answer(opening), more('- Sift the flour.', 'list'))
+  expect(cardOf({ content }).highlight?.text).toMatch(shown)
+})
+
 it('shows a session’s closing report under the heading of its plan', () => {
   const content = contentOf(
     ask('Implement the following plan:\n\n# Round the tax\n\nIt is off by a cent.'),

@@ -16,9 +16,9 @@ const opening = { units: 5, characters: 500 } as const
 const LONG_INTRODUCTION = 200
 
 const courtesy =
-  /^[^\p{L}\p{N}]{0,9}(?:sure|certainly|of course|absolutely|great|perfect|excellent|okay|got it|understood|no problem|thank(?:s| you)|hello|hi|happy to|i['’]d be (?:happy|glad)|i understand|(?:that|it)['’]s (?:an? )?(?:great|good|wonderful|excellent)|claro|por supuesto|perfecto|excelente|genial|entiendo|entendido|gracias|hola|dale|(?:muy |qué )?buen[ao] (?:pregunta|idea)|gerne|natürlich|bien sûr)(?!\p{L})/iu
+  /^[^\p{L}\p{N}]{0,9}(?:sure|certainly|of course|absolutely|great|perfect|excellent|okay|got it|understood|no problem|thank(?:s| you)|hello|hi|happy to|i['’]d be (?:happy|glad)|i understand|it sounds like|qué bien|(?:that|it)['’]s (?:an? )?(?:great|good|wonderful|excellent|fantastic)|claro|por supuesto|perfecto|excelente|genial|entiendo|entendido|gracias|hola|dale|(?:muy |qué )?buen[ao] (?:pregunta|idea)|gerne|natürlich|bien sûr)(?!\p{L})/iu
 const excuse =
-  /\b(?:as an ai|i(?:['’]m| am) (?:sorry|an ai|unable|not able)|i apologi[sz]e|apologies|i (?:do not|don['’]t|cannot|can['’]t) (?:have|access|browse|provide)|(?:could|can) you (?:please )?(?:provide|clarify)|please provide|api error|lo siento|no (?:puedo|tengo acceso)|tut mir leid)\b/i
+  /\b(?:as an ai|i(?:['’]m| am) (?:sorry|an ai|unable|not able)|i apologi[sz]e|apologies|i (?:do not|don['’]t|cannot|can['’]t) (?:have|access|browse|provide)|(?:could|can) you (?:please )?(?:provide|clarify)|please provide|api error|lo (?:siento|lamentamos)|no (?:puedo|tengo acceso)|tut mir leid)\b/i
 const announcement =
   /^[^\p{L}\p{N}]{0,9}(?:here(?:['’]s| is| are)|below (?:is|are)|aquí (?:tienes|te|va|está)|acá (?:te|va)|a continuación|te (?:lo |la )?(?:explico|dejo|respondo|cuento|doy)|vamos|voy a|hier (?:ist|sind)|voici)/iu
 const sentenceEnd = /(?<=[.!?]\*{0,2}\s)(?=\s*[^\p{Ll}\s])|(?<=[。！？\n])/u
@@ -36,7 +36,7 @@ function substanceStart({ kind, text }: PostUnit): number | undefined {
   if (introduces(text) && text.length > LONG_INTRODUCTION && text.length <= opening.characters) return undefined
   let at = 0
   for (const sentence of text.slice(0, opening.characters).split(sentenceEnd)) {
-    if (!saysNothing(sentence.trim()) && !(introduces(sentence) && !text.slice(at + sentence.length).trim())) return at
+    if (!saysNothing(sentence.trim()) && !(at > 0 && introduces(sentence) && !text.slice(at + sentence.length).trim())) return at
     at += sentence.length
   }
   return text.length > opening.characters ? 0 : undefined
@@ -58,6 +58,7 @@ export function passageOf(units: readonly PostUnit[], indexes: readonly number[]
   const from = { unit: parts[first]?.index ?? 0, start: starts[first] ?? 0 }
   let range: HighlightRange | undefined
   let used = 0
+  let isComplete = false
   for (const { index, unit } of parts.slice(first)) {
     const start = index === from.unit ? from.start : 0
     const text = quotableText(unit)
@@ -67,7 +68,8 @@ export function passageOf(units: readonly PostUnit[], indexes: readonly number[]
     const length = unit.kind === 'math' ? text.length : breakWithin(text, room)
     // A passage does not end on a heading, or on the words that introduce a list.
     const isOpen = unit.kind === 'heading' || introduces(text)
-    if (!range || !isOpen) range = { ...from, lastUnit: index, end: start + length }
+    if (!isComplete || !isOpen) range = { ...from, lastUnit: index, end: start + length }
+    isComplete ||= !isOpen
     used += costOf(text) + characters.line
     if (used >= (isOpen ? characters.most : characters.enough) || length < text.length) break
   }
@@ -113,6 +115,20 @@ function firstFullAnswer(answers: readonly Answer[]): Answer | undefined {
   return answers.find(({ length }) => length >= Math.min(median, USUAL_ANSWER))
 }
 
+/** A verdict is stressed, has a figure, or says no. */
+const verdict = /\*\*|\d|^no\b/i
+
+/** In a chat, the paragraphs before an answer's first list or section mostly restate the question, unless they open with a verdict. */
+function withoutPreamble(units: readonly PostUnit[], indexes: readonly number[]): readonly number[] {
+  const start = indexes.slice(0, opening.units).map((index) => units[index])
+  const body = start.findIndex((unit) => unit?.kind !== 'prose')
+  const isListed = ['list', 'heading', 'table'].includes(start[body]?.kind ?? '')
+  if (!isListed || verdict.test(start[0]?.text.slice(0, LONG_INTRODUCTION) ?? '')) return indexes
+  // A short label says what the list is of.
+  const label = start[body - 1]?.text ?? ''
+  return indexes.slice(body > 1 && label.length < LONG_INTRODUCTION / 2 && introduces(label) ? body - 1 : body)
+}
+
 export function defaultRange({
   units,
   stepsNotShared,
@@ -123,5 +139,6 @@ export function defaultRange({
   const willing = all.filter(({ start }) => !excuse.test(start))
   const isSession = stepsNotShared || units.some(({ kind }) => kind === 'tool-call')
   const answer = (isSession ? outcomeOf : firstFullAnswer)(willing.length > 0 ? willing : all)
-  return (answer && passageOf(units, answer.indexes)) ?? passageOf(units, saidMessages(units)[0] ?? [])
+  const indexes = answer?.indexes ?? []
+  return passageOf(units, isSession ? indexes : withoutPreamble(units, indexes)) ?? passageOf(units, saidMessages(units)[0] ?? [])
 }

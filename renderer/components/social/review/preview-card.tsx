@@ -33,12 +33,9 @@ export function PreviewCard({ review, preview, isLimited }: { review: Review; pr
   return (
     <figure ref={box} className={css.card} aria-label={text('redaction.card')}>
       {review.editing.canHighlight && card.highlight && <Suggestions review={review} preview={preview} />}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a tall card. */}
-      <div className={css.shown} tabIndex={0}>
-        <KitContext value={appKit}>
-          <CardView card={card} />
-        </KitContext>
-      </div>
+      <KitContext value={appKit}>
+        <CardView card={card} />
+      </KitContext>
     </figure>
   )
 }
