@@ -3,6 +3,7 @@
 import { type ReactNode, useState } from 'react'
 import { type PolicyInput, widensQuote } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { useIsAway } from '../../../app/offline-context.tsx'
 import type { NameSearch } from '../../../queries/share-preview.ts'
 import { type Action, useAction } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
@@ -43,6 +44,7 @@ interface Props {
 export function ReviewDialog({ title, close, review, search, policy, isWide, notice, hint, actions, children }: Props) {
   const text = useText()
   const { preview } = review
+  const isAway = useIsAway()
   const hasColumns = useMedia('(width >= 56rem)') && isWide
   // Recipients do not see the offer, so it stands apart from the preview, and never pushes it down.
   const offer = preview && !search.isUnfinished && <NameModelNotice search={search} />
@@ -51,7 +53,7 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, not
     <Modal title={title} close={close} className={`${css.frame} ${isWide ? css.wide : ''}`}>
       <div className={css.body}>
         {!hasColumns && (
-          <div className={css.top} data-awaited={(isWide && !preview) || undefined}>
+          <div className={css.top} data-awaited={(isWide && !preview && !isAway) || undefined}>
             {card}
           </div>
         )}
