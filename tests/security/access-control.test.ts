@@ -456,6 +456,7 @@ const special: Record<string, Record<string, unknown>> = {
   'computers.remember': { remembered: false },
   'connection.set-lan-access': { open: false },
   'agents.brief': { folder: '/', session: undefined },
+  'damage.accept': { total: 0 },
   'agents.set-up': { target: 'codex', folder: undefined },
   'tokens.pair': { key: 'a'.repeat(64) },
   'connectors.find': { number: '1234 5678' },

@@ -55,4 +55,8 @@ it('opens, names and repairs a store that the rebuild of 0.6.0 has locked', asyn
   })
   expect((await vivim('list', '--json')).json().items).toHaveLength(2)
   expect((await vivim('doctor', '--verify')).code).toBe(0)
+
+  // The node reads this event while it starts.
+  flipValue(data, chunkOfType('device.granted'))
+  expect((await vivim('list', '--json')).json().items).toHaveLength(2)
 }, 300_000)

@@ -218,10 +218,12 @@ export function createContext(needs: {
     const { keychain, remember } = lastOpened
     const [createNode, { openLog }] = await Promise.all([loadNode(), import('./log.ts')])
     const page = findPage(folder)
-    const writer = await preloading
+    // A node that meets damage opens the store a second time, with a new thread.
+    const preloaded = [await preloading]
     const files = signalFiles(dataDirectory)
     const node = await createNode(config, {
-      ...(writer && { startWriter: (_data, onNews) => writer.open(onNews) }),
+      startWriter: async (data, onNews) =>
+        await (preloaded.pop() ?? (await import('../../app/workers/spawn.ts')).spawnWriter(data)).open(onNews),
       keychain,
       background: wishes?.background,
       logger: openLog(config, wishes?.background && files.log),
