@@ -139,7 +139,7 @@ it('asks on the home whether a removed folder belongs to a private project', asy
   await node.call('projects.update', { project, rule: 'private' })
   await openApp(node, '/overview')
   await shows('Does this belong to the private project “books”?')
-  await press('Lift Private')
+  await press('Let assistants read')
   await hides(/Does this belong/)
   expect((await node.call('conversations.list', { private: true })).items.map(({ title }) => title)).toEqual(['Tax'])
 })
