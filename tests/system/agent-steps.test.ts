@@ -100,7 +100,9 @@ it.for(Object.keys(agents) as Program[])(
     const [session] = (await node.call('conversations.list', { import: imported.id })).items
     if (!session) throw new Error('No session was imported.')
     const conversation = session.id
-    expect.soft((await node.call('imports.report', { import: imported.id })).warnings).toEqual([])
+    const { warnings } = await node.call('imports.report', { import: imported.id })
+    // A program's folder also holds its logs and snapshots.
+    expect.soft(warnings.filter(({ code }) => code !== 'file-unused')).toEqual([])
     expect.soft(session).toMatchObject({ source: program, projectId: project, private: true })
     expect.soft(await node.call('conversations.summary', { conversation })).toMatchObject({
       files: [{ path: expect.stringContaining('price.js') }],

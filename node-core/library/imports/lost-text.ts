@@ -10,7 +10,7 @@ const MIN_SENTENCE_LENGTH = 40
 const MAX_DEPTH = 8
 /** Readers keep these in `extra` on purpose: copies, settings, sources, tools' data and what programs add to a prompt. */
 const keptApart =
-  /written|inject|around|html|meta|search|source|cit|refer|result|snippet|attach|file|tool|context|system|prompt|instruct|setting|config|param|summar|title|descri|follow|suggest|status|error|signature|encrypted|thought|think|reason|block|usage/i
+  /written|inject|rendered|around|html|meta|search|source|cit|refer|result|snippet|attach|file|tool|context|system|prompt|instruct|setting|config|param|summar|title|descri|follow|suggest|status|error|signature|encrypted|thought|think|reason|block|usage/i
 
 function isSentence(line: string): boolean {
   if (line.length < MIN_SENTENCE_LENGTH) return false
@@ -26,9 +26,13 @@ function endsOf(line: string): [string, string] {
   return [letters(line.slice(0, 120)).slice(0, 20), letters(line.slice(-120)).slice(-20)]
 }
 
+/** Claude Code logs a copy of each request to the model. */
+const isRequestCopy = (value: object): boolean =>
+  'type' in value && typeof value.type === 'string' && value.type.startsWith('api-request')
+
 function* stringsIn(value: unknown, skipped?: RegExp, depth = 0): Generator<string> {
   if (typeof value === 'string') yield value
-  else if (typeof value === 'object' && value !== null && depth < MAX_DEPTH)
+  else if (typeof value === 'object' && value !== null && depth < MAX_DEPTH && !isRequestCopy(value))
     for (const [name, inner] of Object.entries(value)) if (!skipped?.test(name)) yield* stringsIn(inner, skipped, depth + 1)
 }
 

@@ -115,6 +115,7 @@ describe('a weak find', () => {
 
   it.each([
     "web/api-keys.ts: Cannot find the key module 'drizzle-orm/pg-core'.",
+    'Add API_KEY environment variable to src\\shared\\env.ts.',
     'rows.push(<li key={key++}>{pier[2]}</li>);',
     'Checking app v0.1.0 (/Users/kb40718825/ferrydesk/src-tauri)',
     'tries one route (pass E2E_ROUTE=<name> to choose it)',

@@ -57,7 +57,10 @@ const loneWord = /(?<=^[ \t]{0,8})[\w+/=!@#$%^&*.~"'-]{10,200}(?=[ \t\r]{0,8}$)/
 function inUnknownOutput(output: string): string[] {
   const fields = Array.from(output.matchAll(outputField), ([, json = '']) => String(attempt(() => JSON.parse(json)) ?? ''))
   const lines = [output, ...fields].flatMap((text) => text.match(loneWord) ?? []).filter((line) => /\d/.test(line))
-  return [...inOutput(output, true), ...[...fields, ...lines].flatMap((piece) => inOutput(piece, false))]
+  return [
+    ...inOutput(output, true).filter((word) => !/^[A-Z][a-z]+!$/.test(word)),
+    ...[...fields, ...lines].flatMap((piece) => inOutput(piece, false)),
+  ]
 }
 
 function inSteps(units: readonly Said[]): string[] {

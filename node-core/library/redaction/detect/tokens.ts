@@ -174,7 +174,7 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   // Hexadecimal strings and UUIDs are nearly always hashes and identifiers, also after a name or a diff's sign.
   const isHash =
     isHex(body || found) ||
-    /(?:^|[+-])[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
+    /(?:^|[+-]|^[a-z]{1,6}\/)[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
     /[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(found)
   return found.length >= 24 && found.length <= 200 && !isHash && !isPatterned(found) ? 'uncertain' : undefined
 }

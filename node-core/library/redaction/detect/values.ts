@@ -20,7 +20,7 @@ export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}
 export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
 export const isLocation = (value: string): boolean =>
   /^\/(?:Users|home)\/[\w.-]+\/[\w./-]*$/.test(value) ||
-  (/^(?:\(?[a-z]{2,10}:\/\/|(?:\$[A-Z_]{3,}|~?\.{0,2})\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
+  (/^(?:\(?[a-z]{2,10}:\/\/|(?:\$[A-Z_]{3,}|~?\.{0,2})\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./\\-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
     value,
   ) &&
     !/^\/.*[A-Z].*\d/.test(value))

@@ -9,7 +9,7 @@ const otherLines = kindsIn(`
   system progress summary queue-operation last-prompt mode permission-mode tag task-summary pr-link worktree-state relocated
   ai-title custom-title agent-name agent-color agent-setting file-history-snapshot file-history-delta attribution-snapshot
   content-replacement bridge-session atis-latch tools-used cost-state api-request api-request-route api-request-shape
-  api-request-blob`)
+  api-request-blob call-started`)
 /** The attachments with text of their own in `prompt`, `text` or `message`. */
 const attachmentsWithText = kindsIn('queued_command model hook_stopped_continuation')
 
