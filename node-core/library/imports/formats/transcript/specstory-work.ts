@@ -76,7 +76,7 @@ function codexPatch(body: string): Step | undefined {
 }
 
 function stepIn({ part: { name, input }, result }: Call): Step | undefined {
-  const [heading, body] = [str(input) ?? '', result?.text ?? '']
+  const [heading, body] = [str(input) ?? '', result?.text.replace(/(?<![ \t])[ \t]+$/gm, '') ?? '']
   const [, verb, path = ''] = /^(?:Tool use: \S+ • )?(Edit|Read) file: (.+)/.exec(heading) ?? []
   if (verb) return verb === 'Edit' ? cursorEdit(path, body) : { kind: 'read', paths: [path] }
   if (/^(?:Edit|MultiEdit|Write)$/.test(name)) return claudeCodeEdit(name, body)
