@@ -201,6 +201,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     items: await importSession(alice, longSession, longTurns, Date.now() - 600_000),
     include: ['tools'],
     comment: 'One wrong date turned out to be two bugs.',
+    highlight: longTurns.at(-1)?.answer.split('\n')[0],
     policy: { circles: [app] },
   })
   await seedFollowedSession(bob, alice, app, delivered)
