@@ -38,10 +38,11 @@ async function withProblem(kind: string, act: () => Promise<void>): Promise<void
   await page.unroute('**/api/v1/problems')
 }
 
-it('the status screen links to the restore screen when data is damaged', () =>
+it('the top bar’s problems button leads to the repair when data is damaged', () =>
   withProblem('damage', async () => {
-    await page.getByRole('link', { name: 'Restore your data' }).click()
-    await page.getByRole('button', { name: 'Choose the backup' }).waitFor()
+    await page.getByRole('button', { name: '1 problem' }).click()
+    await page.getByRole('dialog').getByRole('link', { name: 'Repair' }).click()
+    await page.getByRole('button', { name: 'Repair', exact: true }).waitFor()
   }))
 
 it('the “fix timestamps” button of the wrong-clock warning asks the node to correct event timestamps', () =>

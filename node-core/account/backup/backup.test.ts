@@ -247,7 +247,8 @@ describe('a backup download', () => {
 
   it('fails with “storage-busy” while another download runs, and leaves no temporary files when the client disconnects', async () => {
     const { node } = await filled()
-    const names = await namesIn(at('data'))
+    // The backup to a file is recorded there.
+    const names = ['backups.json', ...(await namesIn(at('data')))]
     const handlers = await handlersOf(node)
     const started = async (signal = never) => {
       const bytes = (await handlers['backups.get']({}, callOf(node))).open(undefined, signal)[Symbol.asyncIterator]()
