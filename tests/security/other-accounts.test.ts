@@ -29,7 +29,7 @@ const idFields = [
   'cursor',
   'lastEventId',
 ] as const
-const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'token']
+const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'highlightUnit', 'token']
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
@@ -37,7 +37,7 @@ const otherFields = new Set(
   above rest recall showSecrets perConversation withoutSecrets
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
-  approve number messages retoldBy meaning
+  approve number messages retoldBy meaning tailnet level use cards known with highlight backup total
   approved notices phone assistant document ask
   stream subscription route input place pictures site stopped discardProfile merge all
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked

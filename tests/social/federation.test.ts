@@ -70,7 +70,7 @@ describe('outgoing activities', () => {
   it('refuses to follow a Fediverse account when the user’s node has no public URL', async () => {
     const actor = server.actor('unanswerable')
     await alice.call('people.lookup', { who: actor.address })
-    using _ = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(undefined)
+    using _ = vi.spyOn(alice.delivery, 'profileUrl').mockReturnValue(undefined)
     await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({ code: 'conflict' })
   })
 

@@ -46,7 +46,7 @@ it('shows a person’s handle@host address only when that host confirms it, and 
   expect(await view(bob, alice)).toMatchObject({ handle: 'bobbank.example', name: 'Bob' })
 
   await alice.call('profile.set', { handle: 'bob' })
-  const origin = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(bob.url)
+  const origin = vi.spyOn(alice.delivery, 'profileUrl').mockReturnValue(bob.url)
   expect((await bob.call('people.lookup', { who: alice.did })).handle).toBe('bob')
   origin.mockRestore()
   await alice.call('profile.set', { handle: 'alice' })

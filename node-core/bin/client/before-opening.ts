@@ -6,8 +6,7 @@ import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import type { AgentHost } from '../../assistants/host.ts'
 import { installCopy, installedCopy, SCHEMA, servesStore } from '../../assistants/setup/installed-copy.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Context } from '../cli/context.ts'
-import { agrees } from '../cli/questions.ts'
+import { agrees, type Prompting } from '../cli/questions.ts'
 
 /** The first schema that a roll-back has undone, until the user upgrades the store again. */
 export async function rolledBackSchema(dataDirectory: string): Promise<number | undefined> {
@@ -15,7 +14,7 @@ export async function rolledBackSchema(dataDirectory: string): Promise<number | 
 }
 
 /** In a terminal, asks before a store that was rolled back is upgraded again. Error: `cancelled`. */
-export async function confirmUpgrade(context: Pick<Context, 'dataDirectory' | 'signal' | 'terminal'>): Promise<void> {
+export async function confirmUpgrade(context: Prompting & { dataDirectory: string }): Promise<void> {
   if (!context.terminal.interactive || ((await rolledBackSchema(context.dataDirectory)) ?? Infinity) > SCHEMA) return
   if (!(await agrees(context, 'The library was rolled back. Upgrade it again? The previous release then cannot open it.')))
     throw new VivimError('cancelled', 'Nothing was changed. To go back, run the previous release’s “vivim setup”.')

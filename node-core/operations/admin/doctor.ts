@@ -16,8 +16,7 @@ import type { DatabaseWorker } from '../../ports/cluster.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
-import type { DamageChecks } from '../damage/checks.ts'
-import { describeDamage } from '../damage/describe.ts'
+import { type DamageChecks, describeDamage } from '../damage/index.ts'
 
 export interface DoctorDeps {
   reader: Reader

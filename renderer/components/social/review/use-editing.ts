@@ -1,10 +1,21 @@
 /** The author's changes to a preview, apart from hiding: its highlight, and the turns and paragraphs that are left out. */
 import { useEffect, useEffectEvent, useState } from 'react'
-import { unitsBeforeRedaction } from '../../../../node-core/contract/api/social/share-preview.ts'
+import { type SharePreview, unitsBeforeRedaction } from '../../../../node-core/contract/api/social/share-preview.ts'
 import { MAX_HIGHLIGHT_INPUT, type ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { quotableText } from '../../../../node-core/text/passages.ts'
 import { conversationOf, type Trim, trimmed } from './trim.ts'
-import type { Subject } from './use-review.ts'
+
+export interface Subject {
+  preview: SharePreview | undefined
+  source: ShareSource
+  change(changes: ShareSource): void
+  /** Whether `preview` was made from `source` as it is now. */
+  isCurrent: boolean
+  /** Offers no trimming. In an edit, selecting again would add what was written since. */
+  keepsSelection?: boolean
+  /** Offers no choice of the highlight. A chat message has no place for one. */
+  keepsHighlight?: boolean
+}
 
 export function useEditing({ preview, source, change, isCurrent, keepsSelection, keepsHighlight }: Subject) {
   const [history, setHistory] = useState<readonly ShareSource[]>([])

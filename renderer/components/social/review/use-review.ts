@@ -1,22 +1,10 @@
 /** The state of a review: what is hidden, which find is the current one, and what the user has looked at. */
 
 import { useMemo, useRef, useState } from 'react'
-import type { Mark, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
+import type { Mark } from '../../../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { type Find, findsOf, withChoice, withPhrases } from './finds.ts'
-import { useEditing } from './use-editing.ts'
-
-export interface Subject {
-  preview: SharePreview | undefined
-  source: ShareSource
-  change(changes: ShareSource): void
-  /** Whether `preview` was made from `source` as it is now. */
-  isCurrent: boolean
-  /** Offers no trimming. In an edit, selecting again would add what was written since. */
-  keepsSelection?: boolean
-  /** Offers no choice of the highlight. A chat message has no place for one. */
-  keepsHighlight?: boolean
-}
+import { type Subject, useEditing } from './use-editing.ts'
 
 const NO_TAPS: ReadonlyMap<string, boolean> = new Map()
 const isDetail = ({ kind }: Pick<Find, 'kind'>): boolean => kind !== 'word' && kind !== 'custom'

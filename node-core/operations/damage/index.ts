@@ -1,0 +1,2 @@
+export type { DamageChecks } from './checks.ts'
+export { describeDamage } from './describe.ts'
