@@ -75,8 +75,8 @@ describe('the tabs of one browser', () => {
     open[0]?.say('7', ['account.name-set'])
     await vi.waitFor(async () => {
       await vi.advanceTimersByTimeAsync(1000)
-      expect(first.stale).toEqual(['account', 'status'])
-      expect(second.stale).toEqual(['account', 'status'])
+      expect(first.stale).toEqual(['account', 'status', 'social'])
+      expect(second.stale).toEqual(['account', 'status', 'social'])
     })
     expect(open).toHaveLength(1)
 
