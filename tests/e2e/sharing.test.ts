@@ -86,7 +86,7 @@ it('delivers one selected message, encrypted, to a circle’s members only, and 
   await press(bo.page, 'Send')
   await ada.go('Notifications')
   await ada.go('Bo replied')
-  await ada.page.getByRole('heading', { name: 'Post' }).waitFor()
+  await ada.page.getByRole('heading', { name: hit?.conversation?.title, level: 1 }).waitFor()
   await ada.page.locator('article:focus').getByText('Take the tram').waitFor()
 
   await delivered()
