@@ -1,7 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { errorIn, repeats, resultOf, signatureOf } from './commands.ts'
+import { endingOf } from '../../text/tools/endings.ts'
+import { errorIn } from './commands.ts'
 import { gistOf, oneLine, requestOf } from './gist.ts'
+import { repeats, resultOf, signatureOf } from './runs.ts'
 import { filterOf, mayHold, pairsIn } from './word-pairs.ts'
 
 describe('the gist of an answer', () => {
@@ -41,18 +43,21 @@ describe('a command', () => {
     ['npm test 2>&1 | tail', 'Tests  2 failed | 9 passed', false, 'failed'],
     ['cargo build', 'Exit code: 101\nWall time: 2 seconds\nOutput:\nerror[E0425]: no such name', false, 'failed'],
     ['cat ci.log', 'Tests  2 failed', false, 'passed'],
-    ['npm test', "The user doesn't want to proceed with this tool use.", true, 'not run'],
+    ['npm test', "The user doesn't want to proceed with this tool use.", true, undefined],
   ])('%j with the output %j counts as it shows', (command, output, isError, result) =>
-    expect(resultOf(signatureOf(command), output, isError)).toBe(result),
+    expect(resultOf(signatureOf(command), endingOf({ text: output, error: isError }))).toBe(result),
   )
 
   it.each([
     ['cd app && npm test | tail -20', 'npm test', true],
-    ['npm test', 'pytest -k cart', true],
+    ['make test', 'pytest -k cart', true],
+    ['npm test', 'pytest -k cart', false],
     ['pytest -k cart', 'pytest', false],
     ['npm run lint', 'npm test', false],
     ['git commit -m "Fix the test"', 'npm test', false],
-  ])('%j repeats %j: %j', (later, failed, expected) => expect(repeats(signatureOf(later), signatureOf(failed))).toBe(expected))
+  ])('%j repeats %j: %j', (later, failed, expected) =>
+    expect(repeats(signatureOf(later), signatureOf(failed), '')).toBe(expected),
+  )
 
   it('that only looks at the repository is no step', () => expect(signatureOf('git diff main --name-only').steps).toEqual([]))
 

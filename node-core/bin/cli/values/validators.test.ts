@@ -63,7 +63,7 @@ describe('command-line option validation', () => {
     (_, command, name, option) => {
       const kind = nameOf(option.takes)
       // A command's own validator must at least refuse an absurdly long value.
-      const values = kind ? examples[kind] : { good: [], bad: ['x'.repeat(10_000)] }
+      const values = kind ? examples[kind] : { good: [], bad: ['x'.repeat(100_000)] }
       const line = (text: string) => [...command.name.split(' '), ...words(command.least), `--${name}=${text}`]
       for (const text of values.good) expect(fault(line(text)), text).toBe('none')
       for (const text of values.bad) {
