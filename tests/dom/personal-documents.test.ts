@@ -39,7 +39,8 @@ it('keeps the notice about a document above the preview, and quotes no hidden na
   await shows(/This contains a CV.*Imogen Thackeray.*Recipients will see/, dialog)
   await press('Hide all', dialog)
   await shows(/This contains a CV[^[]*\[redacted name 1\].*Recipients will see/, dialog)
-  expect(dialog.textContent).not.toContain('Thackeray')
+  // The card changes with the node's next preview.
+  await expect.poll(() => dialog.textContent).not.toContain('Thackeray')
 })
 
 it('says beside “Hide all” how many underlined words it leaves', async () => {

@@ -1,8 +1,10 @@
 /** What cannot be placed is closed to assistants. Each test asks what an assistant can list. */
 import { hash, randomUUID } from 'node:crypto'
 import { mkdirSync, rmSync, utimesSync } from 'node:fs'
+import files from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { foundRepositories } from '../../node-core/library/projects/records.ts'
 import { fileFolder } from '../kit/cleanup.ts'
@@ -10,18 +12,16 @@ import { makeRepository, put, sessionText } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { importFile } from '../kit/social/sessions.ts'
 
-/** Root can read any folder, so the system's refusal is simulated. */
-const refused = vi.hoisted(() => new Set<string>())
-vi.mock('node:fs/promises', async (original) => {
-  const real = await original<typeof import('node:fs/promises')>()
-  const guarded =
-    <Rest extends unknown[]>(call: (path: string, ...rest: Rest) => Promise<unknown>) =>
-    (path: string, ...rest: Rest) =>
-      [...refused].some((folder) => join(String(path)).startsWith(folder))
-        ? Promise.reject(Object.assign(new Error('operation not permitted'), { code: 'EPERM' }))
-        : call(path, ...rest)
-  return { ...real, open: guarded(real.open), realpath: guarded(real.realpath) }
-})
+/** Root can read any folder, so the system's refusal is simulated. This file therefore needs a process of its own. */
+const refused = new Set<string>()
+const guarded =
+  <Rest extends unknown[]>(call: (path: string, ...rest: Rest) => Promise<unknown>) =>
+  (path: string, ...rest: Rest) =>
+    [...refused].some((folder) => join(String(path)).startsWith(folder))
+      ? Promise.reject(Object.assign(new Error('operation not permitted'), { code: 'EPERM' }))
+      : call(path, ...rest)
+Object.assign(files, { open: guarded(files.open), realpath: guarded(files.realpath) })
+syncBuiltinESMExports()
 
 const home = fileFolder()
 let ada: SocialNode

@@ -12,7 +12,7 @@ interface WebAddress {
 }
 
 const warnings = {
-  none: 'Nobody else can open this on the web, because this node has no web address for it. Get one with “vivim tunnel up”, or share with --file.',
+  none: 'Nobody else can open this on the web, because this node has no web address. Get one with “vivim tunnel up”, or share with --file.',
   down: 'This node’s web address is not answering, so this may not open. “vivim tunnel status” says why.',
 }
 
