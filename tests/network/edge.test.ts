@@ -185,9 +185,9 @@ describe('an edge cache behind a tunnel', () => {
   })
 
   it('fetches a page once for ten concurrent readers, and evicts the least recently used page when the cache is full', async () => {
-    await using edge = await tunnelled({ edgeCacheBytes: 65_536 })
+    await using edge = await tunnelled({ edgeCacheBytes: 131_072 })
     const paths: string[] = []
-    for (let n = 0; n < 8; n++) paths.push(`/@alice/${await publish(alice, `Post ${n} ${'tide '.repeat(990)}`)}`)
+    for (let n = 0; n < 16; n++) paths.push(`/@alice/${await publish(alice, `Post ${n} ${'tide '.repeat(990)}`)}`)
     const [first = '', last = ''] = [paths[0], paths.at(-1)]
     await Promise.all(Array.from({ length: 10 }, () => edge.get(first)))
     expect(edge.tunnel.seen.filter((line) => line.includes(first))).toHaveLength(1)

@@ -121,7 +121,7 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
     return writer.write([{ sql, parameters: [id, clock.now()] }])
   }
 
-  /** Checks after a read met damage. Resolves to whether another attempt may succeed. */
+  /** Checks after a read met damage. Resolves to whether it found any. */
   function recover(account: AccountRef): Promise<boolean> {
     const earlier = recoveries.get(account.id)
     if (earlier && clock.monotonic() < earlier.until) return earlier.result

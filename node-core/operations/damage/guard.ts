@@ -25,8 +25,9 @@ export function withDamageChecks<Handlers extends object>(
         return await handler(input, call)
       } catch (error) {
         if (!account || !isDamage(error)) throw error
-        const mayRetry = (await recover(accountOf(account))) && isRead
-        if (!mayRetry) throw error
+        // The check finds nothing if another one has just repaired the damage, so a read runs again either way.
+        await recover(accountOf(account))
+        if (!isRead) throw error
         if (device) await assertNotPaused(reader, accountOf(account).id)
         return await handler(input, call)
       }
