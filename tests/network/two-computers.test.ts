@@ -209,7 +209,12 @@ describe('switching computers', () => {
     await start(laptop)
     expect(await homeAt(laptop)).toBe('checking')
     for (const pause of [1000, 30_000]) await wait(pause)
-    expect(await laptop.call('computers.home', {})).toEqual({ name: 'desktop', state: 'away', remembered: false })
+    expect(await laptop.call('computers.home', {})).toEqual({
+      name: 'desktop',
+      state: 'away',
+      remembered: false,
+      preferred: null,
+    })
     await start(desktop)
     await laptop.call('computers.remember', { remembered: true })
     await wait(30_000)

@@ -173,6 +173,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'computers.list': 'read',
   'computers.home': 'read',
   'computers.remember': 'admin',
+  'computers.prefer': 'admin',
   'computers.send': 'write',
   'mail.status': 'read',
   'mail.configure': 'admin',

@@ -56,6 +56,7 @@ const otherFields = new Set(
 const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<string, unknown>[] } = {
   'conversations.list': ({ import: one }) => [{ import: one }],
   'continuations.prepare': ({ conversation }) => [{ id: conversation }],
+  'computers.prefer': ({ device }) => [{ device }],
   'computers.send': ({ conversation, device }) => [{ conversation }, { conversation, device }],
   'shares.prepare': ({ conversation }) => [{ conversation }],
   'conversations.get': ({ conversation }) => [{ conversation }],

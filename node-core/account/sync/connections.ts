@@ -6,7 +6,8 @@ import type { Clock } from '../../ports/clock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import type { ReplicatedNode } from './replicated-node.ts'
 
-const RECENT_MS = 30_000
+/** Longer than the pause between the syncs of an idle node. */
+const RECENT_MS = 40_000
 
 export interface Connection {
   /** The vector clocks that it reported last. */

@@ -12,6 +12,10 @@ const homeStatus = z.object({
     .enum(['here', 'online', 'checking', 'away', 'unknown'])
     .describe('`away`: it said that it was stopping, or does not answer. `unknown`: this node has no way to ask it.'),
   remembered: z.boolean().describe('Whether this node takes over automatically when the home node is away.'),
+  preferred: computer
+    .extend({ here: z.boolean() })
+    .nullable()
+    .describe('The preferred home. Any other home node only stands in for it.'),
 })
 export type HomeStatus = z.output<typeof homeStatus>
 const reads = { kind: 'json', callers: 'session', capability: 'read' } as const
@@ -53,6 +57,15 @@ export const computers = defineMethods({
     input: z.strictObject({ remembered: z.boolean() }),
     output: homeStatus,
     errors: [],
+  },
+  'computers.prefer': {
+    ...reads,
+    capability: 'admin',
+    http: 'POST /api/v1/computers/preferred',
+    summary: 'Sets the preferred home, which becomes the home node whenever it runs and has read the others’ updates.',
+    input: z.strictObject({ device: did.nullable().optional().describe('Absent: this node. Null clears the preference.') }),
+    output: homeStatus,
+    errors: ['not-found', 'conflict'],
   },
   'computers.send': {
     ...reads,

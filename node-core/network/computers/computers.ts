@@ -15,6 +15,7 @@ import { computerHandlers } from './handlers.ts'
 import { createHome } from './home.ts'
 import { createJournal } from './journal.ts'
 import { createPairs, type Pair } from './pairs.ts'
+import { createPreference } from './preference.ts'
 import { createReceiving } from './receiving.ts'
 import { createSending } from './sending.ts'
 import { FRESH_MS } from './timing.ts'
@@ -45,7 +46,7 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
   })
   const journal = createJournal(context)
   const pairs = createPairs(context, journal.noteExisting)
-  const deps = { ...given, journal, pairs, content: createContent(context, log) }
+  const deps = { ...given, journal, pairs, content: createContent(context, log), preference: createPreference(context, given) }
   const sending = createSending(context, deps)
   const home = createHome(context, deps)
   const signalListeners: Parameters<Computers['onSignal']>[0][] = []

@@ -8,6 +8,7 @@ import type { ComputerMail } from '../mail/index.ts'
 import type { Content } from './content.ts'
 import type { Journal } from './journal.ts'
 import type { Pairs } from './pairs.ts'
+import type { Preference } from './preference.ts'
 
 export type ComputersContext = ContextWith<
   | 'accounts'
@@ -43,6 +44,7 @@ export interface ComputersDeps {
 }
 export interface ExchangeDeps extends ComputersDeps {
   pairs: Pairs
+  preference: Preference
   journal: Journal
   content: Content
 }

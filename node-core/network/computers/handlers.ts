@@ -21,7 +21,7 @@ interface HandlerDeps extends ExchangeDeps {
 
 export function computerHandlers(
   { records, blobs, accountOf }: ComputersContext,
-  { delivery, library, scopes, pairs, home, sending, sendNow }: HandlerDeps,
+  { delivery, library, scopes, pairs, preference, home, sending, sendNow }: HandlerDeps,
 ): Handlers<typeof computers> {
   return {
     async 'computers.list'(_, call) {
@@ -46,6 +46,11 @@ export function computerHandlers(
     },
     async 'computers.remember'({ remembered }, { account }) {
       await home.remember(account, remembered)
+      sendNow(account)
+      return await home.status(account)
+    },
+    async 'computers.prefer'({ device }, { account }) {
+      await preference.set(account, device === undefined ? accountOf(account).device : device)
       sendNow(account)
       return await home.status(account)
     },

@@ -40,6 +40,9 @@ export interface Pair {
   readonly run: {
     /** It seems to be running, so it is told when this node stops. */
     isListening?: boolean
+    /** The preferred home has told it that it is running. */
+    isToldOfStart?: boolean
+    wasConnected?: boolean
     onlineAt?: number | undefined
     question?: 'due' | { number: number; time: number } | undefined
   }

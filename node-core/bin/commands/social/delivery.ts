@@ -6,6 +6,9 @@ import { formatDateTime, number, oneLine } from '../../cli/format.ts'
 import { describeMessageType } from '../../cli/message-types.ts'
 import { deliveryWarnings, reconcileCommands } from './reconcile.ts'
 
+const standingIn = ({ name }: { name: string }): string =>
+  `It stands in for “${oneLine(name)}”, the preferred home, which takes the role back when it has caught up.`
+
 const home = command({
   name: 'home',
   summary: 'shows which of your nodes sends and receives your messages',
@@ -13,14 +16,20 @@ const home = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { home } = await node.call('delivery.status', {}, signal)
-    const { state, remembered } = await node.call('computers.home', {}, signal)
-    if (terminal.json) terminal.printJson({ ...home, state, remembered })
+    const { state, remembered, preferred } = await node.call('computers.home', {}, signal)
+    if (terminal.json) terminal.printJson({ ...home, state, remembered, preferred })
     else if (home.device) terminal.print(`${oneLine(home.name ?? home.device)}${home.here ? ' (this node)' : ''}`)
     else terminal.say('There is no home node until you create a profile.')
     if (terminal.json) return 0
     if (state === 'away') terminal.say('It is off or not answering. To use this computer: vivim home set')
     if (state === 'checking') terminal.say('It has not answered yet. To use this computer: vivim home set')
-    if (remembered) terminal.say('This computer takes over when the home node is away. To stop that: vivim home forget')
+    if (preferred && preferred.id === home.device)
+      terminal.say('It is the preferred home. To clear that: vivim home forget --prefer')
+    else if (preferred && home.device) terminal.say(standingIn(preferred))
+    if (remembered && !preferred?.here)
+      terminal.say(
+        `This computer ${preferred ? 'stands in' : 'takes over'} when the home node is away. To stop that: vivim home forget`,
+      )
     return 0
   },
 })
@@ -28,16 +37,22 @@ const home = command({
 const setHome = command({
   name: 'home set',
   summary: 'makes this node the home node',
-  options: { remember: { type: 'boolean', summary: 'also takes over from now on whenever the home node is away' } },
+  options: {
+    remember: { type: 'boolean', summary: 'also takes over from now on whenever the home node is away' },
+    prefer: { type: 'boolean', summary: 'also makes it the preferred home, for which other computers only stand in' },
+  },
   examples: [
     ['home set', 'run it on the node that is online the most'],
     ['home set --remember', 'on each of two computers that take turns'],
+    ['home set --prefer', 'on a server'],
   ],
   async run({ values, context: { terminal, signal, connect } }) {
     await using node = await connect()
+    const { preferred } = await node.call(values.prefer ? 'computers.prefer' : 'computers.home', {}, signal)
     const result = await node.call('delivery.set-home', {}, signal)
     if (values.remember) await node.call('computers.remember', { remembered: true }, signal)
     terminal.report(result, 'This node is now the home node. It tells your contacts while it is running.')
+    if (preferred && !terminal.json) terminal.say(preferred.here ? 'It is the preferred home.' : standingIn(preferred))
     return 0
   },
 })
@@ -45,13 +60,17 @@ const setHome = command({
 const forgetHome = command({
   name: 'home forget',
   summary: 'undoes “home set --remember”',
+  options: { prefer: { type: 'boolean', summary: 'clears the preferred home instead, for all your computers' } },
   examples: [['home forget', '']],
-  async run({ context: { terminal, signal, connect } }) {
+  async run({ values, context: { terminal, signal, connect } }) {
     await using node = await connect()
-    terminal.report(
-      await node.call('computers.remember', { remembered: false }, signal),
-      'This node no longer takes over automatically.',
-    )
+    if (values.prefer)
+      terminal.report(await node.call('computers.prefer', { device: null }, signal), 'There is no preferred home now.')
+    else
+      terminal.report(
+        await node.call('computers.remember', { remembered: false }, signal),
+        'This node no longer takes over automatically.',
+      )
     return 0
   },
 })
