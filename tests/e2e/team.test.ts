@@ -68,8 +68,9 @@ it('shows the sessions that one member shared in one review on another member’
   const id = await post.getAttribute('data-post')
   await post.press('Enter')
   await bo.page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-  await press(bo.page, 'Copy link')
-  await expect.poll(() => bo.page.evaluate(() => navigator.clipboard.readText())).toBe(`http://127.0.0.1:4747/post/${id}`)
+  await press(bo.page, 'Post menu')
+  await bo.page.getByRole('menuitem', { name: 'Copy link' }).click()
+  await expect.poll(() => bo.page.evaluate(() => navigator.clipboard.readText())).toBe(`${bo.node.origin}/post/${id}`)
 
   await bo.page.goto(`${bo.node.origin}/projects/${ofBo}?tab=team`)
   await bo.page.getByRole('switch').click()

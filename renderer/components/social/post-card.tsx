@@ -1,17 +1,15 @@
-import { Bookmark, Globe, Heart, Link2, Lock, MessageCircle, Repeat2 } from 'lucide-react'
+import { Bookmark, Globe, Heart, Lock, MessageCircle, Repeat2 } from 'lucide-react'
 import { type MouseEvent, memo, type ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
-import { DEFAULT_PORT } from '../../../node-core/contract/loopback-url.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
 import { ContinueButton } from '../continue-button.tsx'
-import { copyText } from '../copy-text.ts'
 import { plainText } from '../format/plain-text.ts'
 import { shortHandle } from '../format/short-handle.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
@@ -20,6 +18,7 @@ import { useToast } from '../overlays/toasts.tsx'
 import { Avatar, profilePath } from './person.tsx'
 import css from './post.module.css'
 import { PostExcerpt } from './post-excerpt.tsx'
+import { PostMenu } from './post-menu.tsx'
 import { ShareButton } from './share-button.tsx'
 import { ShareState } from './share-state.tsx'
 
@@ -126,7 +125,7 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
           </Link>
         )}
         {!children && post.lastReply && <LastReply post={post} reply={post.lastReply} />}
-        <Actions post={post} onTag={onTag} isWhole={Boolean(children)} />
+        <Actions post={post} onTag={onTag} />
       </Attributed>
     </article>
   )
@@ -158,12 +157,11 @@ function CircleName({ id, name }: { id: string; name: string }) {
 
 interface ActionsProps extends Pick<Props, 'post'> {
   onTag?: Props['onTag']
-  isWhole: boolean
   /** In the reader, which shows the replies without leaving the text. */
   replies?: { isOpen: boolean; toggle(): void }
 }
 
-export function Actions({ post, onTag, isWhole, replies }: ActionsProps) {
+export function Actions({ post, onTag, replies }: ActionsProps) {
   const text = useText()
   const { id, permissions, reshared, saved, own } = post
   const reply = {
@@ -207,7 +205,6 @@ export function Actions({ post, onTag, isWhole, replies }: ActionsProps) {
         </Toggle>
       )}
       {permissions.save && !own && !post.limited && (post.highlight || !!post.extent?.units) && <ContinueButton id={id} isPost />}
-      {isWhole && (post.audience === 'circle' || post.audience === 'direct') && <CopyLink id={id} />}
       <span className={css.end}>
         {onTag &&
           post.tags.slice(0, own ? 1 : 2).map((tag) => (
@@ -216,27 +213,9 @@ export function Actions({ post, onTag, isWhole, replies }: ActionsProps) {
             </button>
           ))}
         {own && <OwnState id={id} />}
+        <PostMenu post={post} />
       </span>
     </div>
-  )
-}
-
-/**
- * The link names the reader's own node at its default address, never the node that it was copied from. Sites such as GitHub
- * link it, which they do not for a `vivim:` address.
- */
-function CopyLink({ id }: { id: string }) {
-  const text = useText()
-  const toast = useToast()
-  async function copy(): Promise<void> {
-    const done = await copyText(`http://127.0.0.1:${DEFAULT_PORT}/post/${id}`)
-    toast({ words: text(done ? 'team.link.copied' : 'app.copy.refused') })
-  }
-  return (
-    <button type="button" className={css.action} title={text('reader.link')} onClick={() => void copy()}>
-      <Link2 size={16} aria-hidden />
-      <Counted label={text('reader.link')} />
-    </button>
   )
 }
 

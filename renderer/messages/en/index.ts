@@ -26,6 +26,7 @@ import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
 import phone from './phone.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
+import posts from './posts.json' with { type: 'json' }
 import problems from './problems.json' with { type: 'json' }
 import projects from './projects.json' with { type: 'json' }
 import protect from './protect.json' with { type: 'json' }
@@ -78,6 +79,7 @@ export default {
   ...nodes,
   ...notes,
   ...phone,
+  ...posts,
   ...problems,
   ...projects,
   ...protect,

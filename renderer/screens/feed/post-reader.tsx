@@ -155,7 +155,6 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
           )}
           <Actions
             post={post}
-            isWhole
             replies={{
               isOpen: hasPane,
               toggle: () => (replies.length === 0 ? write.current?.() : setPane(hasPane ? '' : 'replies')),

@@ -16,7 +16,6 @@ import { ActionButton, Pending } from '../../components/social/controls.tsx'
 import own from '../../components/social/post.module.css'
 import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
-import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { type Thread, useThread } from '../../queries/feed.ts'
@@ -74,12 +73,7 @@ function OpenPost({ thread }: { thread: Thread }) {
   const loadFile: LoadFile = async (index) => (await download(posts['posts.file'], { post: id, index })).blob()
   const missing =
     isExcerpt && (whole.error ? <ErrorNotice error={whole.error} again={() => void whole.refetch()} /> : <Loading />)
-  const related = !post.own && (
-    <>
-      {!limited && <Related post={id} />}
-      <ReportForm who={post.author.id} posts={[id]} />
-    </>
-  )
+  const related = !post.own && !limited && <Related post={id} />
 
   if (isExcerpt && !whole.error && !isSlow) return <Skeleton leading={<Back to="/feed" />} title={undefined} />
   if (hasConversation && (!content.warning || isUncovered))

@@ -17,7 +17,7 @@ import { MessageLink } from '../../components/social/message-link.tsx'
 import { Avatar } from '../../components/social/person.tsx'
 import { Posts } from '../../components/social/posts.tsx'
 import { ProfileForm } from '../../components/social/profile-form.tsx'
-import { ReportForm } from '../../components/social/report-form.tsx'
+import ReportDialog from '../../components/social/report-dialog.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
@@ -166,6 +166,7 @@ function Addresses({ person: { id, handle } }: { person: PersonDetails }) {
 function MoreActions({ person }: { person: PersonDetails }) {
   const text = useText()
   const { id: who, blocked } = person
+  const [isReporting, setReporting] = useState(false)
   const button = (verb: 'mute' | 'unmute' | 'block' | 'remove-follower') => (
     <ActionButton
       label={text(`social.verb.${verb}`)}
@@ -181,17 +182,14 @@ function MoreActions({ person }: { person: PersonDetails }) {
     )
   return (
     <div className={css.card}>
-      {!blocked && (
-        <div className={css.row}>
-          {button(person.muted ? 'unmute' : 'mute')}
-          {button('block')}
-          {person.follower === 'accepted' && !person.deltaChat && button('remove-follower')}
-        </div>
-      )}
-      <div>
-        {!person.deltaChat && <ReportForm who={who} />}
-        <Addresses person={person} />
+      <div className={css.row}>
+        {!blocked && button(person.muted ? 'unmute' : 'mute')}
+        {!blocked && button('block')}
+        {!blocked && person.follower === 'accepted' && !person.deltaChat && button('remove-follower')}
+        {!person.deltaChat && <Button onClick={() => setReporting(true)}>{text('social.report')}</Button>}
       </div>
+      <Addresses person={person} />
+      {isReporting && <ReportDialog who={who} close={() => setReporting(false)} />}
     </div>
   )
 }
