@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => node.close())
 
 /** Imports a session with this title. With `answer`, the command runs in a terminal. */
-async function importing(title: string, values: object, answer?: string) {
+async function importing(title: string, values: object, answer?: string, text = sessionText(home, title)) {
   const lines: string[] = []
   const say = (text: string) => void lines.push(text)
   const progress = () => ({ show() {}, end() {} })
@@ -29,7 +29,7 @@ async function importing(title: string, values: object, answer?: string) {
     ask: async () => answer,
   }
   const connect = async () => ({ ...node.client(), [Symbol.asyncDispose]: async () => {} })
-  const words = [put(join(home, `${title}.jsonl`), sessionText(home, title))]
+  const words = [put(join(home, `${title}.jsonl`), text)]
   await importCommand.run({ values, words }, { terminal, connect, signal: new AbortController().signal } as never)
   const { items } = await node.call('conversations.list', {})
   return { said: lines.join('\n'), isPrivate: items.find((one) => one.title === title)?.private }
@@ -47,4 +47,12 @@ it.for([
   ['the flag yes', { yes: true }, 'y', false],
 ] as const)('follows %s on whether the import is private', async ([title, values, answer, isPrivate]) => {
   expect(await importing(title, values, answer)).toMatchObject({ isPrivate })
+})
+
+it('says that a session without a folder is closed while a project is private', async () => {
+  const { id: project } = await node.call('projects.create', { name: 'Taxes' })
+  await node.call('projects.update', { project, rule: 'private' })
+  const turns = ['user', 'assistant'].map((role) => ({ role, message: { content: [{ type: 'text', text: 'Round the fare' }] } }))
+  const { said } = await importing('Cursor', {}, undefined, turns.map((turn) => JSON.stringify(turn)).join('\n'))
+  expect(said).toContain('Assistants cannot read 1 conversation until you answer')
 })

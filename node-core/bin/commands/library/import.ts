@@ -4,11 +4,12 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { VivimError } from '../../../contract/errors.ts'
+import type { ImportId } from '../../../contract/ids.ts'
 import { answerIn } from '../../../contract/library/speakers.ts'
 import { linkIn } from '../../../library/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/imports/input.ts'
-import { offerPrivate } from '../../cli/imports/offer-private.ts'
+import { offerPrivate, sayWhatIsClosed } from '../../cli/imports/offer-private.ts'
 import { trackImport } from '../../cli/imports/progress.ts'
 import { validators } from '../../cli/values/validators.ts'
 
@@ -63,14 +64,15 @@ export const importCommand = command({
     const mayAsk = !piped && !values.yes && !terminal.json
     const isPrivate = values.private || (await offerPrivate(context, node, mayAsk))
     const choices = { ...answer, ...(isPrivate && { private: true }) }
-    if (input && (input.pasted || (answer && values.name === undefined))) {
-      const saved = await node.upload('captures.paste', choices, input.bytes, signal)
-      return await trackImport(context, node, saved.import)
+    async function start(): Promise<ImportId> {
+      if (!input) return (await node.call('imports.open', { paths, ...choices }, signal)).id
+      if (input.pasted || (answer && values.name === undefined))
+        return (await node.upload('captures.paste', choices, input.bytes, signal)).import
+      return (await node.upload('imports.upload', { name: values.name ?? 'export', ...choices }, input.bytes, signal)).id
     }
-    const run = input
-      ? await node.upload('imports.upload', { name: values.name ?? 'export', ...choices }, input.bytes, signal)
-      : await node.call('imports.open', { paths, ...choices }, signal)
-    return await trackImport(context, node, run.id)
+    const code = await trackImport(context, node, await start())
+    if (code !== 1 && !terminal.json) await sayWhatIsClosed(context, node)
+    return code
   },
 })
 

@@ -248,7 +248,7 @@ const answer = command({
     return await apply(
       context,
       (how) => node.call('projects.answer', { question, private: !lift, ...how }, context.signal),
-      'Done.',
+      lift ? 'Done.' : 'Done. Assistants and tokens cannot read it, and it cannot be shared.',
     )
   },
 })

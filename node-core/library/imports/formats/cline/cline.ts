@@ -47,9 +47,9 @@ async function startOf(file: ExportFile, files: readonly ExportFile[]): Promise<
 
 const ownWords = /<(task|feedback|answer|user_message)>([\s\S]*)<\/\1>/
 /** Such as `[read_file for 'a.ts'] Result:`. */
-const resultHeading = /^\s*\[\w+(?: for [\s\S]*?)?\] Result:/i
+const resultHeading = /^\s*\[\w+(?: for [\s\S]*?)?\]\sResult:/i
 /** The heading of a result that the person wrote. */
-const replyHeading = /^\s*\[(?:ask_followup_question|attempt_completion|plan_mode_respond)(?: for [\s\S]*?)?\] Result:\s*/
+const replyHeading = /^\s*\[(?:ask_followup_question|attempt_completion|plan_mode_respond)(?: for [\s\S]*?)?\]\sResult:\s*/
 /** Such as `[ERROR]` or `[TASK RESUMPTION]`. */
 const notice = /^\s*(?:\[[A-Z ]+\]|# (?:task_progress|TODO LIST))/i
 
