@@ -25,6 +25,7 @@ const steps = {
     'ui',
     'meta/ambient',
     'meta/design-tokens',
+    'meta/message-types',
     'meta/workflows',
   ],
 }

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { root, say } from '../scripts/runtime.mjs'
 import { repositoryUrlOf } from './addresses.mjs'
-import { writeGuide } from './guide.mjs'
+import { writeManual } from './manual.mjs'
 import { homePage, invitePage } from './pages.mjs'
 
 const { values } = parseArgs({ options: { out: { type: 'string' }, serve: { type: 'string' } } })
@@ -16,7 +16,7 @@ const release = { version, repository: repositoryUrlOf(process.env) }
 mkdirSync(join(folder, 'invite'), { recursive: true })
 writeFileSync(join(folder, 'index.html'), homePage(release))
 writeFileSync(join(folder, 'invite/index.html'), invitePage(release))
-writeGuide(join(folder, 'guide'), release)
+await writeManual(folder, release)
 // Apps that cannot update themselves read this. See node-core/util/releases/announced.ts.
 writeFileSync(join(folder, 'version.json'), `${JSON.stringify({ version })}\n`)
 for (const name of ['site.js', 'site.css']) copyFileSync(join(import.meta.dirname, name), join(folder, name))

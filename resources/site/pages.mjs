@@ -1,5 +1,5 @@
 // @ts-check
-// The site's pages. They are written in English. Outside the guide, site.js changes to the visitor's language and system.
+// The site's pages. They are written in English. Outside the manual, site.js changes to the visitor's language and system.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { downloads } from '../package/product.mjs'
@@ -70,7 +70,7 @@ const page = ({ base, title, head = '', body }) =>
   })
 
 /** @type {(title: string, body: string) => string} */
-export const guidePage = (title, body) => frame({ base: '../', head: `<title>${escaped(title)} · VIVIM</title>`, body })
+export const manualPage = (title, body) => frame({ base: '../', head: `<title>${escaped(title)} · VIVIM</title>`, body })
 
 /** @param {Release} release */
 export const homePage = (release) =>

@@ -10,6 +10,7 @@ import { decode } from '@ipld/dag-cbor'
 import type { ZodType } from 'zod'
 import { cardInInvite } from '../../node-core/network/delivery/wire/card.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
+import { type WireSamples, wireKinds } from '../../resources/site/wire-kinds.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
@@ -22,7 +23,6 @@ import { recordProjects } from './projects-scenario.ts'
 import { recordRecall } from './recall-scenario.ts'
 import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
-import { type WireSamples, wireKinds } from './wire-kinds.ts'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (!checkout || !target) throw new Error('Usage: make-fixtures.child.ts CHECKOUT FOLDER')

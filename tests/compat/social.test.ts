@@ -11,12 +11,12 @@ import { openLinkPackage } from '../../node-core/contract/social/share-package.t
 import { readShareFile } from '../../node-core/library/share-file/index.ts'
 import { outboxMessages } from '../../node-core/network/delivery/outbound/outbox-records.ts'
 import { cardInInvite, verifyCard } from '../../node-core/network/delivery/wire/card.ts'
+import { type WireSamples, wireKinds } from '../../resources/site/wire-kinds.ts'
 import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, publish, replyTexts } from '../kit/social/feed.ts'
 import { image } from './scenario.ts'
 import { socialSnapshot } from './snapshot.ts'
-import { type WireSamples, wireKinds } from './wire-kinds.ts'
 
 const kinds = await wireKinds(join(import.meta.dirname, '../..'))
 

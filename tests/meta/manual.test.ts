@@ -1,5 +1,5 @@
 /** Checks the manual against the code, and its links against the files. */
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -9,7 +9,7 @@ import { migrations } from '../../node-core/app/migrations.ts'
 import { topics } from '../../node-core/bin/commands/index.ts'
 import { settings, variableOf } from '../../node-core/config/config.ts'
 import { exportVersion } from '../../node-core/contract/library/export.ts'
-import { anchorOf, writeGuide } from '../../resources/site/guide.mjs'
+import { anchorOf, writeManual } from '../../resources/site/manual.mjs'
 
 const root = join(import.meta.dirname, '../..')
 const read = (path: string) => readFileSync(join(root, path), 'utf8')
@@ -78,15 +78,18 @@ it('states the current version of each stored format', () => {
   })
 })
 
-it('publishes the guide with working links and pictures', async () => {
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-guide-'))
-  writeGuide(folder.path, { version: '1.0.0', repository: 'https://example.org/vivim' })
+it('publishes every page with working links and pictures', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-manual-'))
+  await writeManual(folder.path, { version: '1.0.0', repository: 'https://example.org/vivim' })
   const published = (name: string) => readFileSync(join(folder.path, name), 'utf8')
-  expect(published('index.html')).toContain('href="https://example.org/vivim/blob/v1.0.0/docs/reference/README.md"')
-  for (const page of readdirSync(folder.path).filter((name) => name.endsWith('.html')))
-    for (const link of captures(published(page), /(?:href|src)="([\w#][^":]*)"/g)) {
+  expect(published('reference/index.html')).toContain('href="https://example.org/vivim/blob/v1.0.0/ARCHITECTURE.md"')
+  expect(published('reference/message-types.html')).toContain('id="peoplefollow"')
+  const written = globSync('*/*.html', { cwd: folder.path })
+  expect(written).toHaveLength(pages.filter((page) => page.startsWith('docs')).length)
+  for (const page of written)
+    for (const link of captures(published(page).split('<main>')[1], /(?:href|src)="([^":]*)"/g)) {
       const [file, anchor] = link.split('#')
-      expect(published(file || page)).toContain(anchor ? `id="${anchor}"` : '')
+      expect(published(file ? join(dirname(page), file) : page)).toContain(anchor ? `id="${anchor}"` : '')
     }
 })
 

@@ -17,7 +17,7 @@ import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
 import { control, defineMessage } from './wire/message.ts'
 
-/** Has no content: the news is the card that every envelope carries. */
+/** Announces a changed contact card. The body is empty, because every envelope carries the card. @since 0.1.0 */
 export const cardChanged = defineMessage('delivery.card', control.noContent, z.object({}))
 const ROWS_BETWEEN_SWEEPS = 10_000
 

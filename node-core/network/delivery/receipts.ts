@@ -19,6 +19,7 @@ const MAX_WAITING_SENDERS = 5000
 
 const result = z.object({ id: z.string().max(64), error: z.string().max(64).optional() })
 type Result = z.infer<typeof result>
+/** Confirms or refuses messages that came through a mailbox or were parked. Each `id` is that of a payload. @since 0.1.0 */
 export const receiptMessage = defineMessage(
   'delivery.receipt',
   control.noContent,

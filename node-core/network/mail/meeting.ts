@@ -28,7 +28,9 @@ const SIGNALS_PER_HOUR = 12
 
 /** Without `sdp` the sender has no WebRTC, and only the addresses in its card can be tried. */
 const signal = z.object({ id: z.string().max(32), sdp: z.string().max(8192).optional() })
+/** Offers a direct WebRTC connection to a node that was reached by mail. @since 0.2.0 */
 export const meetingOffer = defineMessage('meeting.offer', 'person', signal)
+/** Accepts a `meeting.offer`. @since 0.2.0 */
 export const meetingAnswer = defineMessage('meeting.answer', 'person', signal)
 
 interface MeetingDeps {

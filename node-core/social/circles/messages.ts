@@ -24,19 +24,21 @@ export const invitationBody = z.object({
   memberCount: count,
   version: count,
 })
+/** From a circle's owner: invites the recipient. @since 0.1.0 */
 export const circleInvite = defineMessage('circle.invite', 'person', invitationBody, fromOwner)
+/** From a circle's owner: the recipient is no longer a member. @since 0.1.0 */
 export const circleRemoved = defineMessage('circle.removed', control.members, z.object({ nonce: circleId, version: count }), {
   ...fromOwner,
   allowance: 'protective',
 })
-/** Carries the current key, and either all registers or only the changed ones. */
+/** From a circle's owner: its settings and current key, with all members or only the changed ones. @since 0.1.0 */
 export const circleUpdate = defineMessage(
   'circle.update',
   control.members,
   circleState.extend({ key: symmetricKey, complete: z.boolean(), signed: statement.optional() }),
   { ...fromOwner, allowance: 'control' },
 )
-/** Contact cards, with which members reach each other while the owner is offline. */
+/** Contact cards, with which members reach each other while the owner is offline. @since 0.1.0 */
 export const circleCards = defineMessage(
   'circle.cards',
   control.members,
@@ -48,13 +50,17 @@ export const circleCards = defineMessage(
   fromOwner,
 )
 
+/** Asks a circle's owner to apply a change, such as joining, leaving or removing a member. @since 0.1.0 */
 export const circleCommand = defineMessage(
   'circle.command',
   control.members,
   z.object({ circle: circleId, command, card: card.optional(), name: givenName.optional(), proof: statement.optional() }),
   { ...toOwner, allowance: 'control' },
 )
-/** Tells members of a removal that waits for the owner. `epoch` and the register's `version` are the latest that the sender knew. */
+/**
+ * Tells members of a removal that waits for the owner. `epoch` and the register's `version` are the latest that the sender knew.
+ * @since 0.3.0
+ */
 export const circleRemoving = defineMessage(
   'circle.removing',
   control.members,
@@ -62,12 +68,16 @@ export const circleRemoving = defineMessage(
   { ...toOwner, allowance: 'protective', optional: true },
 )
 
-/** The owner signs this for each epoch. `key` and `members` are hashes of the key and of the active members' registers. */
+/**
+ * A circle's settings, signed by its owner for each epoch. `key` and `members` are hashes of the key and of the active members'
+ * registers.
+ * @since 0.1.0
+ */
 export const rosterStatement = defineStatement(
   'circle.roster-statement',
   circleState.omit({ members: true }).extend({ key: circleId, members: circleId }),
 )
-/** Signed on joining and kept by the owner, so that a member who has lost everything can tell that they did join. */
+/** Signed on joining and kept by the owner, so that a member who has lost everything can tell that they did join. @since 0.1.0 */
 export const joinStatement = defineStatement('circle.join-statement', z.object({ circle: circleId }))
 
 /** An epoch as any member can pass it on. `members` is absent for an earlier epoch, of which only the key matters. */

@@ -7,7 +7,10 @@ import { hexOf } from '../../util/bytes.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import { item } from './records.ts'
 
-/** VIVIM's own words. Only deletions, and what is marked `forAnyone`, reach a phone that is not the user's. */
+/**
+ * A notice from VIVIM itself to a phone. Only deletions, and notices marked `forAnyone`, reach a phone that is not the user's.
+ * @since 0.4.0
+ */
 export const noticeMessage = defineMessage(
   'delta-chat.own-phone',
   'person',
@@ -29,7 +32,10 @@ export function tell({ context, delivery }: DeltaChatDeps, batch: RecordBatch, a
   return id
 }
 
-/** Sends an item again. It holds no text, so what leaves is the item as it is then. `post` is the post that it belongs to. */
+/**
+ * Sends an item again. It holds no text, so what leaves is the item as it is then. `post` is the post that it belongs to.
+ * @since 0.5.0
+ */
 export const againMessage = defineMessage(
   'delta-chat.again',
   'group',

@@ -14,6 +14,7 @@ const MAX_POLLS = 200
 /** A recipient who has failed this often does not hold up the deletion. */
 const ENOUGH_ATTEMPTS = 2
 
+/** Tells Fediverse servers that the account was deleted. @since 0.2.0 */
 export const accountDeleteMessage = defineMessage('federation.account-delete', 'public', z.object({}), {
   allowance: 'protective',
 })

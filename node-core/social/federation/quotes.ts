@@ -12,6 +12,7 @@ import type { Document } from './vocabulary.ts'
 /** `post` is the quoted share's id, and `quote` the URL of `actor`'s quoting post. */
 export const quoteFields = z.object({ post: z.string(), actor: z.string(), quote: z.string() })
 export type Quote = z.output<typeof quoteFields>
+/** Approves or refuses a Fediverse account's request to quote a post. @since 0.1.0 */
 export const quoteAnswerMessage = defineMessage(
   'federation.quote-answer',
   'person',
@@ -20,9 +21,9 @@ export const quoteAnswerMessage = defineMessage(
 
 /** The approval's URL and the quoted object's id, or when the quoted author refused or took back the approval. */
 type Approval = { readonly url: string; readonly quoted: string; readonly ended?: undefined } | { readonly ended: number }
-/** The quoted author has decided on the account's own share with this key, so its followers get it again. */
+/** The quoted author has decided on the account's own share with this key, so its followers get it again. @since 0.2.0 */
 export const quotedMessage = defineMessage('federation.quote-approved', 'public', z.object({ key: z.string() }))
-/** Asks the recipient to approve the quote in the account's own share with this key. */
+/** Asks the recipient to approve the quote in the account's own share with this key. @since 0.3.0 */
 export const quoteRequestMessage = defineMessage('federation.quote-request', 'person', z.object({ key: z.string() }), {
   optional: true,
 })

@@ -37,7 +37,7 @@ export type ReplyBody = z.output<typeof replyBody>
 
 const underPost = { stream: ({ post }: { post: PostRef }) => post.id }
 
-/** Signed by a VIVIM replier, so that the post's author cannot alter a reply while relaying it. */
+/** A reply, signed by its writer so that the post's author cannot alter it while relaying it. @since 0.1.0 */
 export const replyStatement = defineStatement('feed.reply-statement', replyBody)
 /** `card` is the contact card of the post's author, for a recipient who has to fetch the post. */
 const card = signedBytes.optional()
@@ -50,6 +50,10 @@ export const remoteFacts = z.object({
   approvesReplies: z.boolean(),
 })
 const remote = remoteFacts.optional()
+/**
+ * Replies to a post, or edits the reply with this `key`. Between nodes, `proof` must be a `feed.reply-statement`.
+ * @since 0.1.0
+ */
 export const replyMessage = defineMessage(
   'feed.reply',
   'group',
@@ -59,11 +63,15 @@ export const replyMessage = defineMessage(
     tracked: true,
   },
 )
-/** From a reply's writer to the other members of the post's circle, who would otherwise wait for the post's author. */
+/**
+ * From a reply's writer to the other members of the post's circle, who would otherwise wait for the post's author.
+ * @since 0.2.0
+ */
 export const memberReplyMessage = defineMessage('feed.member-reply', 'group', z.object({ post: postRef, proof: signedBytes }), {
   ...underPost,
   optional: true,
 })
+/** From a reply's writer to the other members of the post's circle: deletes the reply. @since 0.2.0 */
 export const memberDeleteMessage = defineMessage(
   'feed.member-reply-delete',
   control.removal,
@@ -74,16 +82,18 @@ export const memberDeleteMessage = defineMessage(
     allowance: 'protective',
   },
 )
-/** Only for Fediverse servers, whose copy of a reply holds the passage that it quotes: that passage is gone. */
+/** Only for Fediverse servers, whose copy of a reply holds the passage that it quotes: that passage is gone. @since 0.3.0 */
 export const replyUpdateMessage = defineMessage('feed.reply-update', 'person', replyBody, underPost)
+/** Deletes the sender's reply. @since 0.1.0 */
 export const replyDeleteMessage = defineMessage('feed.reply-delete', control.removal, z.object({ post: postRef, key: postKey }), {
   ...underPost,
   allowance: 'protective',
 })
 /** Set by the bridge if the resharer is a group. */
 const byGroup = z.boolean().optional()
-/** `active: false` undoes a like or a reshare. */
+/** Likes a post. `active: false` undoes it. @since 0.1.0 */
 export const likeMessage = defineMessage('feed.like', 'group', z.object({ post: postRef, active: z.boolean() }), underPost)
+/** Reshares a post. `active: false` undoes it. @since 0.1.0 */
 export const reshareMessage = defineMessage(
   'feed.reshare',
   'group',
@@ -100,9 +110,12 @@ const threadUpdate = z.object({
   reshares: count,
 })
 export type ThreadUpdate = z.output<typeof threadUpdate>
-/** From a post's author to the VIVIM accounts in its audience. */
+/** From a post's author to the VIVIM accounts in its audience: new and deleted replies, and the counts. @since 0.1.0 */
 export const threadMessage = defineMessage('feed.thread', 'group', threadUpdate, { stream: ({ post }) => post })
-/** Asks the author for missing replies. `have` holds ids and revisions. The answer is null if the asker may not view the post. */
+/**
+ * Asks the author for missing replies. `have` holds ids and revisions. The answer is null if the asker may not view the post.
+ * @since 0.1.0
+ */
 export const threadRequest = defineRequest(
   'feed.get-thread',
   'group',

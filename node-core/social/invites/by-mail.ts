@@ -26,8 +26,12 @@ const CARRIED_PER_HOUR = 200
 /** Replies in an hour: to each person who has used an invite, and to everyone else together. */
 const REPLIES = { invited: 5, others: 30 }
 
-/** Without `redeem`, for a link that anyone may use, it only asks for the card. The reply repeats `accepted`. */
-const mailedRequest = defineStatement(
+/**
+ * Accepts an invite by mail. Without `redeem`, for a link that anyone may use, it only asks for the card. The reply repeats
+ * `accepted`.
+ * @since 0.2.0
+ */
+export const mailedRequest = defineStatement(
   'invites.mailed-request',
   z.object({
     to: did,
@@ -36,7 +40,8 @@ const mailedRequest = defineStatement(
     carried: z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= MAX_CARRIED_BYTES).optional(),
   }),
 )
-const mailedReply = defineStatement(
+/** The inviter's answer to an `invites.mailed-request`. @since 0.2.0 */
+export const mailedReply = defineStatement(
   'invites.mailed-reply',
   z.object({ to: did, accepted: time, redeemed: redeemRequest.reply.optional() }),
 )

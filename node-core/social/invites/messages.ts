@@ -13,10 +13,10 @@ export const welcome = z.object({
 })
 export type Welcome = z.output<typeof welcome>
 
-/** The inviter has accepted someone who asked with a used or expired invite. */
+/** The inviter has accepted someone who asked with a used or expired invite. @since 0.4.0 */
 export const grantedMessage = defineMessage('invites.granted', 'person', welcome, { urgent: true })
 
-/** Uses a one-time invite. The same person may repeat it, because a reply can be lost. */
+/** Uses a one-time invite. The same person may repeat it, because a reply can be lost. @since 0.1.0 */
 export const redeemRequest = defineRequest(
   'invites.redeem',
   'person',

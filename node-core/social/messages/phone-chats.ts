@@ -15,7 +15,10 @@ import { directChat } from './roster.ts'
 import type { WithChatLock } from './turn.ts'
 import { change, directId, messageId } from './wire.ts'
 
-/** Passes between this feature and the bridge only. `replyTo` is the id of a chat message. */
+/**
+ * A chat message to or from a friend on Delta Chat. It never travels between nodes. `replyTo` is the id of a chat message.
+ * @since 0.4.0
+ */
 export const phoneChatMessage = defineMessage(
   'chats.phone',
   'person',

@@ -47,7 +47,10 @@ const unsignedRoster = z.object({
     .max(chatLimits.members)
     .optional(),
 })
-/** Signed by the owner, so that members can return a roster that the owner has lost in a restore. */
+/**
+ * A chat's member list. Signed by the owner, so that members can return a roster that the owner has lost in a restore.
+ * @since 0.1.0
+ */
 export const rosterStatement = defineStatement('chats.roster', unsignedRoster)
 export const roster = unsignedRoster.extend({ signed: bytes.refine(({ length }) => length <= 48 * 1024).optional() })
 export type Roster = z.output<typeof roster>
@@ -89,13 +92,17 @@ export const content = place.extend({
   deleted: z.literal(true).optional(),
 })
 
-/** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. */
+/** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. @since 0.1.0 */
 export const leafStatement = defineStatement('chats.leaf', z.object({ chat: chatId, key: bytes }))
 
 /** MLS needs a chat's commits and messages in order, so nothing overtakes within a chat. */
 const inChat = { stream: ({ chat }: { chat: string }) => chat }
 
-/** From the owner, with its position after any commit. It invites a member who has no keys for that era. */
+/**
+ * From a chat's owner: a member list, an MLS commit or a welcome, with the key position after it. It invites a member who has no
+ * keys for that era.
+ * @since 0.1.0
+ */
 export const updateMessage = defineMessage(
   'chats.update',
   control.members,
@@ -114,14 +121,14 @@ export const updateMessage = defineMessage(
   { ...inChat, allowance: 'control' },
 )
 export type Update = z.output<typeof updateMessage.schema>
-/** To the owner: a single-use key package. */
+/** Asks a chat's owner for keys, with a single-use MLS key package. @since 0.1.0 */
 export const joinMessage = defineMessage(
   'chats.join',
   control.members,
   z.object({ chat: chatId, keyPackage: bytes.refine(({ length }) => length <= MAX_KEY_PACKAGE_BYTES) }),
   { ...inChat, allowance: 'control' },
 )
-/** `last` keeps the messages valid that this one overtakes. */
+/** Leaves a chat. `last` keeps the sender's earlier messages valid if this one overtakes them. @since 0.1.0 */
 export const leaveMessage = defineMessage(
   'chats.leave',
   control.members,
@@ -134,9 +141,10 @@ export const leaveMessage = defineMessage(
 /** Repeats fields of the encrypted content, for a recipient who cannot decrypt it. */
 const header = place.extend({ chat: chatId, at: position, id: chatId, time })
 export type Header = z.output<typeof header>
+/** A chat message, edit, reaction or deletion, encrypted with MLS. @since 0.1.0 */
 export const dataMessage = defineMessage('chats.data', 'group', header.extend({ mls: bytes }), { ...inChat, tracked: true })
 export type Data = z.output<typeof dataMessage.schema>
-/** Like `chats.data`, while either side has no leaf: `sealed` is encrypted to the prekey on the recipient's card. */
+/** Like `chats.data`, while either side has no leaf: `sealed` is encrypted to the prekey on the recipient's card. @since 0.1.0 */
 export const firstMessage = defineMessage('chats.first', 'group', header.extend({ roster: roster.optional(), sealed: bytes }), {
   ...inChat,
   tracked: true,
@@ -144,6 +152,7 @@ export const firstMessage = defineMessage('chats.first', 'group', header.extend(
 /**
  * Asks for the recipient's own messages that are not in `have`, encrypted at `at` or later. Messages without a number, and all
  * if `have` is absent, are asked for by their time: those later than `after`. Era 0 without `have`: the chat is unknown.
+ * @since 0.1.0
  */
 export const resendMessage = defineMessage(
   'chats.resend',
@@ -153,12 +162,14 @@ export const resendMessage = defineMessage(
 )
 export type Resend = z.output<typeof resendMessage.schema>
 
+/** Says that the sender is typing. @since 0.1.0 */
 export const typingRequest = defineRequest(
   'chats.typing',
   { control: 'It is sent only to those whom the send gate lets pass.' },
   z.object({ chat: chatId }),
   z.object({}),
 )
+/** Asks for one encrypted piece of a chat message's file. @since 0.1.0 */
 export const pieceRequest = defineRequest(
   'chats.piece',
   control.ciphertext,

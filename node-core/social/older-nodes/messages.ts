@@ -28,14 +28,22 @@ const prefix = z
   .max(DEPTH)
   .regex(/^[0-9a-f]*$/)
 
-/** Gives the hashes of each branch's 16 children. The reply has a bit for each child that differs. */
+/**
+ * For nodes without `catch-up`: compares two hash trees. Gives the hashes of each branch's 16 children. The reply has a bit for
+ * each child that differs.
+ * @since 0.1.0
+ */
 export const compareRequest = defineRequest(
   'reconcile.compare',
   'group',
   z.object({ scope: name, nodes: z.array(z.object({ prefix, children: bytes(16 * DIGEST_BYTES) })).max(NODES_PER_REQUEST) }),
   z.array(count.max(0xffff)).max(NODES_PER_REQUEST),
 )
-/** Asks for the items in some branches whose digests are not in `have`. An item without a body cannot be passed on. */
+/**
+ * Asks for the items in some branches whose digests are not in `have`. An item without a body cannot be passed on. For nodes
+ * without `catch-up`.
+ * @since 0.1.0
+ */
 export const fetchRequest = defineRequest(
   'reconcile.fetch',
   'group',
@@ -53,38 +61,42 @@ export const fetchRequest = defineRequest(
   }),
 )
 
-/** The reply has the asker's own statements about follows and its profile. */
+/** Asks a node without `catch-up` to return the asker's own statements about follows and its profile. @since 0.1.0 */
 export const relationsRequest = defineRequest('people.get-relations', 'person', z.object({}), keptRelations)
 
 const inCircle = { stream: ({ circle }: { circle: string }) => circle, urgent: true }
-/** Asks the owner for a complete update. */
+/** Asks a circle's owner for a complete `circle.update`. @since 0.1.0 */
 export const circleRefresh = defineMessage('circle.refresh', control.members, z.object({ circle: circleId }), inCircle)
-/** The reply has the owner's statement, with the circle's members, key and contact cards. */
+/** Asks a node without `catch-up` for a circle's signed settings, members, key and contact cards. @since 0.1.0 */
 export const rosterRequest = defineRequest(
   'circle.get-roster',
   control.members,
   z.object({ circle: circleId }),
   z.object({ epoch: signedEpoch.nullable(), cards: z.array(bytes(Infinity)).max(100) }),
 )
-/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. */
+/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. @since 0.1.0 */
 export const keyWanted = defineMessage('circle.key-wanted', control.members, z.object({ circle: circleId, epoch: circleId }), {
   ...inCircle,
   optional: true,
 })
+/** The answer to `circle.key-wanted`: an epoch's key, with the owner's statement. @since 0.1.0 */
 export const keyOffered = defineMessage('circle.key', control.members, signedEpoch, {
   allowance: 'control',
   urgent: true,
   optional: true,
 })
 
-/** The reply is the owner's signed roster. */
+/** Asks a node without `catch-up` for a chat's `chats.roster` statement. @since 0.1.0 */
 export const chatRosterRequest = defineRequest(
   'chats.get-roster',
   control.members,
   z.object({ chat: chatId }),
   bytes(Infinity).nullable(),
 )
-/** From a restored node, with the chats that it shares with the recipient. The recipient invites it to the others. */
+/**
+ * From a restored node, with the chats that it shares with the recipient. The recipient invites it to the others.
+ * @since 0.2.0
+ */
 export const restoredMessage = defineMessage(
   'chats.restored',
   control.members,

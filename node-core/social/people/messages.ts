@@ -16,7 +16,11 @@ export const remoteProfile = z.object({
 })
 
 const proof = z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= 48 * 1024)
-/** Kept by the contact whom it names, and returned if the signer loses its data. `profile` names nobody. */
+/**
+ * Records a follow or a profile. Kept by the contact whom it names, and returned if the signer loses its data. `profile` names
+ * nobody.
+ * @since 0.1.0
+ */
 export const relationStatement = defineStatement(
   'people.relation-statement',
   z.object({
@@ -30,28 +34,37 @@ export const keptRelations = z.array(z.object({ proof, follow: z.string().max(20
 
 /** `follow` is the message id of the follow concerned: for a Fediverse follower, the id of their Follow activity. */
 const aboutFollow = z.object({ follow: reference, profile: remoteProfile.optional() })
+/** Asks to follow the recipient. `proof` is a `people.relation-statement`. @since 0.1.0 */
 export const followMessage = defineMessage(
   'people.follow',
   'person',
   z.object({ profile: remoteProfile.optional(), proof: proof.optional() }),
 )
+/** Accepts a follow. `follow` is the payload id of the `people.follow`. @since 0.1.0 */
 export const acceptMessage = defineMessage('people.accept', 'person', aboutFollow.extend({ proof: proof.optional() }))
-/** Declines a request, or removes a follower. */
+/** Declines a request to follow, or removes a follower. @since 0.1.0 */
 export const rejectMessage = defineMessage('people.reject', 'person', aboutFollow, { allowance: 'protective', urgent: true })
+/** Ends the sender's follow. @since 0.1.0 */
 export const unfollowMessage = defineMessage('people.unfollow', 'person', aboutFollow, { allowance: 'protective', urgent: true })
-/** Sent only through bridges, because Fediverse servers enforce blocks themselves. `active: false` undoes it. */
+/**
+ * Blocks a Fediverse account, whose server enforces it. It never travels between nodes. `active: false` undoes it.
+ * @since 0.1.0
+ */
 export const blockMessage = defineMessage('people.block', 'person', z.object({ active: z.boolean() }), {
   allowance: 'protective',
 })
+/** Announces a changed profile. @since 0.1.0 */
 export const profileMessage = defineMessage('people.profile', 'public', remoteProfile.extend({ proof: proof.optional() }), {
   stream: () => 'profile',
 })
-/** Addressed to the reported account, and shown to its node's operator. */
+/** Reports an account or its posts. Addressed to the reported account, and shown to its node's operator. @since 0.1.0 */
 export const reportMessage = defineMessage('people.report', 'person', z.object(reportFields), { stream: () => 'report' })
-/** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. */
+/** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. @since 0.1.0 */
 export const moveMessage = defineMessage('people.move', 'public', z.object({ target: actorId }))
 
+/** Asks for the recipient's profile. @since 0.1.0 */
 export const profileRequest = defineRequest('people.get-profile', 'public', z.object({}), remoteProfile, { storable: 'asked' })
+/** Asks for the recipient's picture. @since 0.1.0 */
 export const avatarRequest = defineRequest(
   'people.get-avatar',
   'public',

@@ -14,7 +14,10 @@ const announcement = z.object({
 })
 export type Announcement = z.output<typeof announcement>
 
-/** The reply is the recipient's own presence, if they are online and share it with the sender. */
+/**
+ * Gives the sender's presence. The reply is the recipient's own presence, if they are online and share it with the sender.
+ * @since 0.1.0
+ */
 export const announce = defineRequest(
   'presence.announce',
   { control: 'It is sent only to those whom the send gate lets pass.' },

@@ -53,17 +53,22 @@ export function unpack<T extends Summary | Page>(schema: z.ZodType<T>, packed: U
   return fromCbor(schema, new Uint8Array(plain ?? []), 'summary-invalid')
 }
 
-/** The outbox does not send it again, because a new summary replaces one that got no answer. */
+/**
+ * Lists what the sender holds, and asks for what it lacks. It is not retried, because a new summary replaces one that got no
+ * answer.
+ * @since 0.3.0
+ */
 export const summaryMessage = defineMessage('catch-up.summary', control.noContent, bytes, {
   optional: true,
   allowance: 'control',
 })
+/** One page of the answer to a `catch-up.summary`. @since 0.3.0 */
 export const pageMessage = defineMessage(
   'catch-up.page',
   { control: 'Each topic asks the send gate about what it supplies.' },
   bytes,
 )
-/** The same exchange over a live connection. The body is a summary for the first page, and null for each further one. */
+/** Catches up over a live connection. The body is a summary for the first page, and null for each further one. @since 0.3.0 */
 export const pageRequest = defineRequest(
   'catch-up.get-page',
   { control: 'Each topic asks the send gate about what it supplies.' },
@@ -71,7 +76,11 @@ export const pageRequest = defineRequest(
   bytes,
 )
 
-/** Spares nodes that agree an exchange. The reply is null if the digests of their marks match, and otherwise the marks. */
+/**
+ * Checks whether two nodes need to catch up. The reply is null if their digests match, and otherwise the marks that the digest
+ * covers.
+ * @since 0.1.0
+ */
 export const marksRequest = defineRequest(
   'reconcile.summary',
   control.noContent,

@@ -33,6 +33,7 @@ const claim = z.object({
   to: did.optional(),
 })
 export type Claim = z.output<typeof claim>
+/** An author's claim about one version of a post, with which others can pass the post on. @since 0.1.0 */
 export const postStatement = defineStatement('post.statement', claim)
 /** The claim is repeated in the clear, so that a message from its author needs no second signature check. */
 export const postProof = z.object({ claim, signed: bytes.refine(({ length }) => length <= 40 * 1024) })
@@ -43,16 +44,20 @@ const proofs = z.array(postProof).max(MAX_PROOFS).optional()
 export const MAX_ADDITION_BYTES = 128 * 1024
 /** Rebuilds the post's package from the one that the recipient was sent before. Earlier releases ignore it. */
 const addition = bytes.refine(({ length }) => length <= MAX_ADDITION_BYTES).optional()
-/** Earlier releases refuse this request, which tells the author to send them updates less often. */
+/**
+ * Asks whether the recipient can apply a package addition. Earlier releases refuse it, and are then sent updates less often.
+ * @since 0.2.0
+ */
 export const postAdditionsKnown = defineRequest('post.knows-additions', control.noContent, z.object({}), z.boolean())
 
-/** A public post, or any post of a Fediverse account. */
+/** A public post, or any post of a Fediverse account. @since 0.1.0 */
 export const postPublish = defineMessage('post.publish', 'public', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
-/** A new revision for someone who was sent the post before. */
+/** A new revision of a public post, for someone who was sent it before. @since 0.1.0 */
 export const postUpdate = defineMessage('post.update', 'public', wirePost.extend({ proofs, addition }), {
   stream: byKey,
   tracked: true,
 })
+/** Revokes a post. The recipient erases its copy. @since 0.1.0 */
 export const postDelete = defineMessage('post.delete', control.removal, z.object({ key: postKey, revision: count, proofs }), {
   allowance: 'protective',
   stream: byKey,
@@ -60,7 +65,10 @@ export const postDelete = defineMessage('post.delete', control.removal, z.object
   tracked: true,
 })
 
-/** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */
+/**
+ * A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`.
+ * @since 0.1.0
+ */
 export const postDirect = defineMessage(
   'post.direct',
   'group',
@@ -69,7 +77,7 @@ export const postDirect = defineMessage(
     tracked: true,
   },
 )
-/** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. */
+/** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. @since 0.1.0 */
 export const postGroup = defineMessage(
   'post.group',
   'group',
@@ -78,7 +86,9 @@ export const postGroup = defineMessage(
 )
 export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`
 
+/** Asks a post's author for the post. @since 0.1.0 */
 export const postFetch = defineRequest('post.fetch', 'group', z.object({ id: postId }), wirePost, { storable: 'asked' })
+/** Asks for 512 KiB of a post's package, from `offset`. @since 0.1.0 */
 export const postPiece = defineRequest(
   'post.piece',
   control.ciphertext,
@@ -95,12 +105,12 @@ export const piecesOf = (id: string, { blob, size }: PackageRef) =>
     kind: postPiece,
     body: { id, blob, offset: piece * PIECE_BYTES },
   }))
-/** Uses up one view, in exchange for the package key. */
+/** Uses up one view, in exchange for the package key. @since 0.1.0 */
 export const postView = defineRequest('post.view', 'group', z.object({ id: postId }), packageRef, {
   storable: 'asked',
   leadsTo: ({ id }, ref) => piecesOf(id, ref),
 })
-/** Asks for a ticket to download the whole package over a libp2p stream. */
+/** Asks for a ticket to download the whole package over a libp2p stream. @since 0.1.0 */
 export const postTicket = defineRequest(
   'post.ticket',
   control.ciphertext,
@@ -111,16 +121,19 @@ export const postTicket = defineRequest(
 export const consentAskBody = consentRequest
   .pick({ reason: true, rule: true, audience: true, content: true, highlight: true, truncated: true })
   .extend({ key: postKey, terms: postId, revision: count, package: packageRef })
+/** Asks someone to consent to a share before it is sent. @since 0.1.0 */
 export const consentAsk = defineMessage('consent.ask', 'person', consentAskBody, { stream: byKey })
+/** Withdraws a `consent.ask`. @since 0.1.0 */
 export const consentCancel = defineMessage('consent.cancel', 'person', z.object({ key: postKey, revision: count }), {
   allowance: 'protective',
   stream: byKey,
 })
-/** Signed by the stakeholder, so that the author can show it to others. */
+/** The answer to a `consent.ask`. Signed by the stakeholder, so that the author can show it to others. @since 0.1.0 */
 export const consentStatement = defineStatement(
   'consent.statement',
   z.object({ share: postId, terms: postId, answer: consentAnswer }),
 )
+/** Returns a `consent.statement` to the share's author. @since 0.1.0 */
 export const consentReply = defineMessage(
   'consent.reply',
   'person',

@@ -9,12 +9,17 @@ export const MAX_REQUESTS = 100
 export const encodedRequest = z.object({ type: z.string().max(100), body: anyBytes.refine(({ length }) => length <= 1024) })
 export type EncodedRequest = z.output<typeof encodedRequest>
 
+/** Sends requests through a mailbox. Each reply comes as a `delivery.answer`. @since 0.2.0 */
 export const askMessage = defineMessage(
   'delivery.ask',
   control.noContent,
   z.object({ requests: z.array(encodedRequest).max(MAX_REQUESTS) }),
 )
-/** `request` is the request's name. With `error`, the request was refused and `reply` is empty. */
+/**
+ * The reply to a request that was sent by mail, or to one that the sender expects. `request` is the request's name. With
+ * `error`, the request was refused and `reply` is empty.
+ * @since 0.1.0
+ */
 export const answerMessage = defineMessage(
   'delivery.answer',
   { control: 'It carries the reply to a request, which has its own audience.' },

@@ -42,12 +42,13 @@ export const posts = defineCollection({
 })
 export const postName = (circle: string, id: string): string => `${circle}/${id}`
 
+/** From a circle's owner: the credential with which a member posts anonymously. @since 0.1.0 */
 export const credentialMessage = defineMessage(
   'circle.credential',
   { control: 'It is valid only for the member list that it was issued under.' },
   credential.extend({ nonce: circleId }),
 )
-/** From the owner to the members: a post whose proof the owner has verified, or its deletion. */
+/** From the owner to the members: a post whose proof the owner has verified, or its deletion. @since 0.1.0 */
 export const postMessage = defineMessage('circle.anonymous-post', 'group', post.extend({ nonce: circleId }), {
   stream: ({ nonce }) => nonce,
 })

@@ -13,7 +13,10 @@ import { type Document, documentsOf, hasType, sameOrigin } from '../vocabulary.t
 const FORWARDS_PER_HOUR = 60
 const MAX_LENGTH = 32 * 1024
 
-/** The activity is sent unchanged, so that its author's signature or proof still verifies. */
+/**
+ * Forwards another account's activity to Fediverse servers. It is sent unchanged, so that its signature or proof still verifies.
+ * @since 0.2.0
+ */
 export const forwardMessage = defineMessage('federation.forward', 'public', z.object({ activity: z.string() }))
 
 export type Forward = (account: Did, actor: string, activity: Document) => Promise<void>

@@ -14,7 +14,7 @@ const PER_COMMIT = 100
 
 /** `url` is the approval's id, which holds the address that the account had then. */
 const givenApproval = quoteFields.extend({ url: z.string() })
-/** A type that ends in "delete" passes a block. */
+/** Withdraws the approval of a quote. A type that ends in "delete" passes a block. @since 0.4.0 */
 export const approvalDeleteMessage = defineMessage('federation.approval-delete', 'person', givenApproval, {
   allowance: 'protective',
 })

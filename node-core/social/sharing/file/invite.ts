@@ -28,8 +28,12 @@ import { writeShareFile } from './plain.ts'
 
 type Method = (typeof shareInvites)['shares.invite-file']
 
-/** Unlike the file's own signature, a statement is checked against the revoked devices that the reader knows of. */
-const fileStatement = defineStatement('post.file-statement', z.string())
+/**
+ * Vouches for a share file. Unlike the file's own signature, a statement is checked against the revoked devices that the reader
+ * knows of.
+ * @since 0.3.0
+ */
+export const fileStatement = defineStatement('post.file-statement', z.string())
 const digestOf = (key: string, content: PostContent): string => hash('sha256', JSON.stringify([key, postContent.parse(content)]))
 
 export async function writeInviteFile(
