@@ -1,4 +1,4 @@
-/** A post's content, the same in the preview, the feed, the link page, the public page and a shared file. */
+/** A post's content, for the link page, the public page and a shared file. The app shows conversations in its reader. */
 
 import { FilePen, List } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
@@ -36,10 +36,6 @@ export interface PostProps {
   content: PostContent
   /** Renders the attachment with this index. */
   file(index: number): ReactNode
-  /** Shows the content despite a content warning. */
-  expanded?: boolean | undefined
-  /** Caps the number of units, and leaves out the outline and the changed files. */
-  limit?: number | undefined
   /** The post is the page's subject, so its title is the main heading. */
   main?: boolean | undefined
   /** Links each hashtag in the comment to this URL followed by the tag. */
@@ -74,11 +70,11 @@ function turnsOf(units: readonly PostUnit[], prefix: string, marked?: PostProps[
   return turns
 }
 
-export function Post({ content, file, expanded, limit, main, hashtags, lead, reply, marked }: PostProps): ReactNode {
+export function Post({ content, file, main, hashtags, lead, reply, marked }: PostProps): ReactNode {
   const text = useText()
   const id = useId()
   const { title, comment, warning, model, attachments, quote, units, stepsNotShared } = content
-  const turns = useMemo(() => turnsOf(units.slice(0, limit), id, marked), [units, limit, id, marked])
+  const turns = useMemo(() => turnsOf(units, id, marked), [units, id, marked])
   const isRepeated = !lead && afterTitle(title, units.find(({ kind }) => kind !== 'attachment')?.text ?? '') !== undefined
   const heading =
     title &&
@@ -98,7 +94,7 @@ export function Post({ content, file, expanded, limit, main, hashtags, lead, rep
       !main && heading,
       lead,
       units.length > 0 && reply,
-      limit === undefined && h(Overview, { turns, id, startsOpen: main === true }),
+      h(Overview, { turns, id, startsOpen: main === true }),
       turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model, file, main })),
       stepsNotShared ? h('p', { className: 'v-not-shared' }, text('content.not-shared', { count: stepsNotShared })) : null,
       loose.map((index) => h(Fragment, { key: index }, file(index))),
@@ -111,7 +107,6 @@ export function Post({ content, file, expanded, limit, main, hashtags, lead, rep
     h(Fold, {
       id: `${id} warning`,
       title: text('content.warning', { warning }),
-      startsOpen: expanded === true,
       inside: body,
     }),
   )

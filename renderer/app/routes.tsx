@@ -31,6 +31,7 @@ const Circle = lazy(() => import('../screens/circles/circle.tsx'))
 const Project = lazyComponent(() => import('../screens/projects/project.tsx')).Part
 const Offers = lazy(() => import('../screens/projects/offers.tsx'))
 const Shares = lazy(() => import('../screens/shares/shares.tsx'))
+const ShareReader = lazy(() => import('../screens/shares/share-reader.tsx'))
 
 const library = /^\/(?:c\/(?<conversation>[^/]+)\/?|overview)?$/
 
@@ -54,6 +55,8 @@ export const Routes = () => (
     </Route>
     <Route path="/messages/:id?">{({ id }) => <Chats id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
+    <Route path="/notifications/:id">{({ id }) => <ShareReader key={id} id={id} review />}</Route>
+    <Route path="/shares/:id/text">{({ id }) => <ShareReader key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
     <Route path="/projects/:id">{({ id }) => <Library page={<Project key={id} id={id} meanwhile={<Loading />} />} />}</Route>
     <Route path="/offers" component={Offers} />

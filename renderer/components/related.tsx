@@ -3,6 +3,7 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { related } from '../../node-core/contract/api/social/related.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { shownTitle } from '../../node-core/text/shown-title.ts'
 import { useNow } from '../app/clock.tsx'
 import { useText } from '../app/language/language.tsx'
 import { useRead } from '../queries/api.ts'
@@ -51,7 +52,7 @@ export function Related({ compact, ...subject }: RelatedProps) {
           return (
             <li key={post?.id ?? conversation?.id}>
               <Link href={post ? `/post/${post.id}` : `/c/${conversation?.id}`}>
-                <span dir="auto">{title ?? text('library.untitled')}</span>
+                <span dir="auto">{shownTitle(title ?? text('library.untitled'))}</span>
                 <small>
                   {facts.filter(Boolean).map((fact) => (
                     <bdi key={fact}>{fact}</bdi>

@@ -1,6 +1,9 @@
 /** Posts in the reader and in chats, and what the node keeps for them. `e2e/post-reader` has the scrolling. */
+
 import { afterAll, expect, it } from 'vitest'
+import { z } from 'zod'
 import { createCache } from '../../node-core/base/cache/index.ts'
+import { defineCollection } from '../../node-core/base/records/index.ts'
 import type { InputOf } from '../../node-core/bin/client/client.ts'
 import { unitAtOffset } from '../../renderer/screens/reader/shared/units.ts'
 import { testFolder } from '../kit/cleanup.ts'
@@ -143,4 +146,35 @@ it('opens library content from its card in a chat', async () => {
   await shows('4 messages', screen.getByRole('log'))
   await user.click(screen.getByRole('link', { name: 'Why are there tides?' }))
   await shows(/The moon pulls the sea.*Twice a day/, await screen.findByRole('feed'))
+})
+
+it('keeps the position in a chat’s library content until the message is deleted', async () => {
+  const { id: chat } = await ada.call('chats.create', { name: 'Reading', members: [] })
+  const { id: message } = await ada.call('chats.send', { chat, share: { items: await conversation() } })
+  await ada.call('chats.set-position', { chat, message, index: 2, above: 8 })
+  expect(await ada.call('chats.position', { chat, message })).toEqual({ position: { index: 2, above: 8 } })
+  await ada.call('chats.delete-message', { chat, message })
+  await expect(ada.call('chats.position', { chat, message })).rejects.toMatchObject({ code: 'not-found' })
+})
+
+it('lists a direct share that was stored without its listing, as 0.6.0 did', async () => {
+  await follow(cy, ada)
+  const id = await share({ people: [cy.did] })
+  const listings = defineCollection({ name: 'feed.listing', schema: z.unknown() })
+  await cy.context.records(cy.did).update(async (batch) => {
+    expect(await batch.get(listings, `${id} direct ${ada.did}`)).toBeDefined()
+    batch.delete(listings, `${id} direct ${ada.did}`)
+  })
+  expect(await feedIds(cy, { with: ada.did })).toContain(id)
+})
+
+it('takes the answer to a consent request in the reader', async () => {
+  const input = { items: await conversation(), stakeholders: [bo.did], policy: { public: true } }
+  const { id } = await ada.call('shares.create', { ...input, rule: 'unanimous' })
+  await settled(...all)
+  await openApp(bo, '/notifications')
+  await user.click(await screen.findByRole('link', { name: 'Read all' }))
+  await shows(/The moon pulls the sea.*Twice a day/, await screen.findByRole('feed'))
+  await press('Give consent')
+  await expect.poll(async () => (await ada.call('shares.get', { share: id })).state).toBe('active')
 })

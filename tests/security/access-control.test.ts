@@ -39,6 +39,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'chats.upload': 'share',
   'chats.send': 'share',
   'chats.react': 'share',
+  'chats.position': 'read',
+  'chats.set-position': 'write',
   'chats.edit': 'share',
   'chats.delete-message': 'share',
   'chats.file': 'read',

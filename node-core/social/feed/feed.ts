@@ -14,7 +14,7 @@ import { unreachable } from '../people/index.ts'
 import { asCard, withoutKnown } from './cards.ts'
 import { catchUpThreads } from './catch-up-threads.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
-import { sharedWith } from './direct.ts'
+import { createSharedWith } from './direct.ts'
 import { exportPosts } from './export.ts'
 import { createPages } from './pages.ts'
 import { publicQuotation } from './passages.ts'
@@ -54,6 +54,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   reconcileReplies(deps, posts, threads)
   catchUpThreads(deps, posts, threads)
   const views = createViews(deps)
+  const sharedWith = createSharedWith(deps)
   const pageOf = createPages(deps, views)
   const { countUnread, ...unreadHandlers } = createUnread(deps)
   const tasks = context.scheduler.scope('removing old posts')
@@ -233,7 +234,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         const news = since === undefined ? undefined : await newsSince(deps, call, since)
         const ids = news
           ? [...new Set([...news.replied, ...news.arrived])]
-          : partner && (await sharedWith(deps, account, partner, query.closed))
+          : partner && (await sharedWith(account, partner, query.closed))
         if (ids) {
           const items = await views.listed(account, ids.slice(0, query.limit))
           return withoutKnown({ items: query.cards ? items.map(asCard) : items, next: null }, known)

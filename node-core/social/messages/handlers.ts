@@ -26,6 +26,7 @@ import type { History } from './history.ts'
 import type { Live } from './live.ts'
 import type { Numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
+import { positionHandlers } from './reading-positions.ts'
 import { isFromBackup } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision, without } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
@@ -130,6 +131,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   return {
     ...views.handlers,
     ...changeHandlers(deps, parts),
+    ...positionHandlers(deps, parts),
     async 'chats.open'({ who }, { account }) {
       const peer = await resolve(account, who, { orPhone: true })
       const id = directId(account, peer)

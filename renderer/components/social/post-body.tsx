@@ -1,9 +1,9 @@
-/** A post's content in the app. The components are those of public pages and shared files, in `node-core/view`. */
+/** A post's own words and files. Its conversation is shown only in the reader. */
 import { useMutation } from '@tanstack/react-query'
 import { type ReactNode, useId } from 'react'
 import type { PostAttachment, PostContent } from '../../../node-core/contract/social/post.ts'
 import { KitContext } from '../../../node-core/view/kit.ts'
-import { Post, type PostProps } from '../../../node-core/view/post.ts'
+import { Post } from '../../../node-core/view/post.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import { sessionKit } from '../content/unit-content.tsx'
@@ -13,9 +13,9 @@ import { useImage } from './use-image.ts'
 
 export type LoadFile = (index: number) => Promise<Blob>
 
-export const PostBody = ({ loadFile, ...post }: Pick<PostProps, 'content' | 'expanded' | 'limit'> & { loadFile: LoadFile }) => (
+export const PostBody = ({ content, loadFile }: { content: PostContent; loadFile: LoadFile }) => (
   <KitContext value={sessionKit}>
-    <Post {...post} file={filesOf(post.content, loadFile)} />
+    <Post content={{ ...content, units: [] }} file={filesOf(content, loadFile)} />
   </KitContext>
 )
 

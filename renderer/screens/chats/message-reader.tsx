@@ -1,17 +1,21 @@
-import { useEffect, useMemo } from 'react'
+import { useCallback, useEffect, useMemo } from 'react'
 import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { cardOf } from '../../../node-core/contract/social/card.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useIsAway } from '../../app/offline-context.tsx'
+import { useSlow } from '../../app/use-slow.ts'
 import { Empty } from '../../components/empty.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import css from '../../components/social/post.module.css'
 import { Entry } from '../../components/social/post-card.tsx'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
-import { usePages } from '../../queries/social.ts'
+import { usePages, useSnapshot } from '../../queries/social.ts'
 import { SharedReader } from '../reader/shared/shared-reader.tsx'
 import { positionOf } from '../reader/transcript/positions.ts'
+import type { StorePlace } from '../reader/transcript/use-scroll-position.ts'
 import { MAX_MESSAGES } from './use-reveal.ts'
 
 /** Library content from a chat, in the reader. */
@@ -26,11 +30,21 @@ export default function MessageReader({ chat, id }: { chat: string; id: string }
   const content = message?.shared
   const card = useMemo(() => content && cardOf({ content }), [content])
   const parent = `/messages/${chat}#${id}`
-  if (!content)
+  const { call } = useClient()
+  const isAway = useIsAway()
+  const stored = useSnapshot('chat position', chats['chats.position'], { chat, message: id }, { enabled: !isAway })
+  const position = stored.data?.position
+  // Reading does not depend on the position, so failures are not shown.
+  const store = useCallback<StorePlace>(
+    (place) => void call(chats['chats.set-position'], { chat, message: id, ...place }).catch(() => {}),
+    [call, chat, id],
+  )
+  const isSlow = useSlow(stored.isLoading)
+  if (!content || (stored.isLoading && !isSlow))
     return (
       <SocialPage back={<Back to={parent} />}>
         <h1 className="visually-hidden">{text('reader')}</h1>
-        {isLooking ? <Pending error={error} /> : <Empty title={text('chat.erased')}>{null}</Empty>}
+        {isLooking || content ? <Pending error={error} /> : <Empty title={text('chat.erased')}>{null}</Empty>}
       </SocialPage>
     )
   return (
@@ -41,7 +55,8 @@ export default function MessageReader({ chat, id }: { chat: string; id: string }
       highlight={card?.highlight}
       asker={message.own ? text('reader.you') : message.from.name}
       parent={parent}
-      kept={positionOf({ shared: id, units: [] })}
+      kept={position ? { ...position, total: 0 } : positionOf({ shared: id, units: [] })}
+      store={isAway ? undefined : store}
       file={() => null}
       byline={
         <div className={css.post} data-whole>

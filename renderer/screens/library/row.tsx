@@ -5,6 +5,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Snippet } from '../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../app/language/language.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
+import { conversationLength } from '../../components/format/conversation-length.ts'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
@@ -64,7 +65,7 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
   const facts = [
     entry.time !== null && formatWhen(entry.time, now, intl, !grouped),
     sourceName(entry.source, text),
-    summary !== undefined && text('library.messages', { count: summary.messages }),
+    summary !== undefined && conversationLength(summary, text),
     Boolean(summary?.projectId) && (summary?.projectName ?? text('projects.unnamed')),
   ]
   return (

@@ -1,10 +1,12 @@
 import { useIntl } from 'react-intl'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { lastMessageOf } from '../../../node-core/contract/library/last-message.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { conversationLength } from '../../components/format/conversation-length.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { OutcomeLine } from '../../components/outcome-line.tsx'
 import { Row } from '../../components/row.tsx'
@@ -28,18 +30,18 @@ export function ConversationsByDay({ project }: { project: string }) {
         <section key={day}>
           <h2 className={css.heading}>{day}</h2>
           <ul className={css.list}>
-            {ofDay.map(({ id, title, source, messages, time }) => (
+            {ofDay.map(({ id, title, source, time, ...counts }) => (
               <li key={id}>
                 <Row
                   large
                   href={`/c/${id}`}
-                  name={title ?? text('team.untitled')}
+                  name={shownTitle(title ?? text('team.untitled'))}
                   aside={time !== null && intl.formatTime(time, { timeStyle: 'short' })}
                   data-conversation={id}
                 >
                   <OutcomeLine conversation={id} source={source} />
                   <small className={css.source}>
-                    <DotSeparated facts={[sourceName(source, text), text('library.messages', { count: messages })]} />
+                    <DotSeparated facts={[sourceName(source, text), conversationLength({ source, ...counts }, text)]} />
                   </small>
                 </Row>
               </li>

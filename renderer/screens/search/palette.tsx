@@ -27,6 +27,7 @@ import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { shownMarkedTitle, shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useNow } from '../../app/clock.tsx'
 import { takeBufferedKeys } from '../../app/commands/key-buffer.ts'
 import { useHost } from '../../app/host-context.tsx'
@@ -316,7 +317,7 @@ function SocialItem({ social: { title, person }, kind, snippet, time, open }: So
   return (
     <Item icon={<Users size={16} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
-        {title ?? person.name}
+        {title ? shownTitle(title) : person.name}
       </span>
       <Facts name={facts.join(' · ')} time={time} />
       <span className={css.snippet} dir="auto">
@@ -340,9 +341,9 @@ function FoundItem({ found: { conversation, title, hits, also, time, meaning, so
     <Item icon={<MessageSquareText size={16} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
         {title ? (
-          <Highlighted {...title} />
+          <Highlighted {...shownMarkedTitle(title)} />
         ) : (
-          (conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
+          shownTitle(conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
         )}
       </span>
       <Facts name={facts.filter(Boolean).join(' · ')} time={time} />

@@ -1,6 +1,7 @@
 import { memo } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { shownMarkedTitle, shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
@@ -73,12 +74,14 @@ const Body = memo(function Body({
       {first && (
         <span className={css.title} dir="auto">
           {found.title ? (
-            <Highlighted text={found.title.text} marks={found.title.marks} />
+            <Highlighted {...shownMarkedTitle(found.title)} />
           ) : (
-            (conversation?.title ??
-            found.social?.title ??
-            found.social?.person.name ??
-            text(conversation ? 'library.untitled' : 'search.note-alone'))
+            shownTitle(
+              conversation?.title ??
+                found.social?.title ??
+                found.social?.person.name ??
+                text(conversation ? 'library.untitled' : 'search.note-alone'),
+            )
           )}
         </span>
       )}

@@ -1,6 +1,8 @@
 /** Results outside the library: posts, replies, chat messages and people. */
+
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
@@ -47,7 +49,7 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
             <Avatar person={person} size="small" />
             <Link href={socialAddressOf(social)} className={css.hit} onClick={opened} onKeyDown={onKeyDown}>
               <span className={css.title} dir="auto">
-                {title ?? person.name}
+                {title ? shownTitle(title) : person.name}
               </span>
               <span className={css.facts}>
                 {[...facts.filter(Boolean).entries()].map(([index, fact]) => (

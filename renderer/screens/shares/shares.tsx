@@ -3,7 +3,9 @@ import { Link, useLocation } from 'wouter'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
+import type { CardSource } from '../../../node-core/contract/social/card.ts'
 import { actions } from '../../../node-core/contract/social/policy.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Empty } from '../../components/empty.tsx'
@@ -13,8 +15,8 @@ import { Fact, Facts } from '../../components/parts.tsx'
 import { ActionButton, Fold, PagedList, Pending } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
-import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
+import { ShareCard } from '../../components/social/share-card.tsx'
 import { LostLink, ShareLink } from '../../components/social/share-link.tsx'
 import { NotTold, Recipients, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
@@ -45,7 +47,7 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
 
 const MAX_NAME = 80
 function nameOf({ title, summary }: Share): string {
-  const name = title || summary
+  const name = shownTitle(title || summary)
   return name.length > MAX_NAME ? `${name.slice(0, MAX_NAME).toWellFormed()}…` : name
 }
 
@@ -142,11 +144,9 @@ function ShareDetails({ id }: { id: string }) {
           </div>
           <KeepUp share={share} />
           <ShareLink share={share} />
-          <div className={css.card}>
-            <ReceivedPost key={share.digest} post={{ id, content }} limit={4} />
-          </div>
+          <ShareCard key={share.digest} id={id} post={{ content, highlight: share.highlight }} />
           <Fold title={text('social.shares.as')}>
-            <ViewAs share={id} />
+            <ViewAs share={id} highlight={share.highlight} limited={Boolean(share.policy.maxViews)} />
           </Fold>
         </>
       )}
@@ -163,7 +163,7 @@ function ShareDetails({ id }: { id: string }) {
   )
 }
 
-function ViewAs({ share }: { share: string }) {
+function ViewAs({ share, ...card }: { share: string } & Pick<CardSource, 'highlight' | 'limited'>) {
   const text = useText()
   const [result, setResult] = useState<Output<(typeof shares)['shares.view-as']>>()
   return (
@@ -189,11 +189,7 @@ function ViewAs({ share }: { share: string }) {
           ))}
         </Facts>
       )}
-      {result?.content && (
-        <div className={css.card}>
-          <ReceivedPost post={{ id: share, content: result.content }} limit={4} />
-        </div>
-      )}
+      {result?.content && <ShareCard id={share} post={{ ...card, content: result.content }} />}
     </>
   )
 }

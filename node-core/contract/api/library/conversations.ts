@@ -49,6 +49,7 @@ export const conversationSummary = z
     tags: z.array(z.string()),
     messages: count.describe('Messages of all branches.'),
     branches: count.describe('Messages off the active path.'),
+    hidden: count.optional().describe('Hidden messages of all branches, if there are any.'),
     starred: z.boolean(),
     archived: z.boolean(),
     inferred: z.boolean().describe('True if the provider has no conversations and the importer reconstructed this thread.'),

@@ -31,7 +31,7 @@ export function PreviewCard({ review, preview, isLimited }: { review: Review; pr
     if (chosen) box.current?.scrollIntoView({ block: 'start' })
   }, [chosen])
   return (
-    <figure ref={box} className={css.card} aria-label={text('redaction.card')}>
+    <figure ref={box} className={css.card} aria-busy={review.isOutdated} aria-label={text('redaction.card')}>
       {review.editing.canHighlight && card.highlight && <Suggestions review={review} preview={preview} />}
       <KitContext value={appKit}>
         <CardView card={card} />

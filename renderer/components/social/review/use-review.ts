@@ -15,7 +15,7 @@ export function useReview(subject: Subject) {
   const root = useRef<HTMLDivElement>(null)
   // A tap shows at once. The node's next preview replaces it, and nothing can be sent before that.
   const [taps, setTaps] = useState(NO_TAPS)
-  if (isCurrent && taps.size > 0) setTaps(NO_TAPS)
+  if (isCurrent && taps !== NO_TAPS) setTaps(NO_TAPS)
   const [current, setCurrent] = useState<string>()
   const [seen, setSeen] = useState<ReadonlySet<string>>(new Set())
   const [isListOpen, setListOpen] = useState(false)
@@ -51,6 +51,8 @@ export function useReview(subject: Subject) {
     marked,
     finds,
     taps,
+    /** The preview may still have words that the user has just hidden. */
+    isOutdated: taps !== NO_TAPS,
     current,
     refusal,
     isListOpen,

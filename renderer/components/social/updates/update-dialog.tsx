@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { countMessages } from '../../../../node-core/contract/social/turns.ts'
+import { plainLine } from '../../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
 import type { Action } from '../../../queries/social.ts'
@@ -10,7 +11,6 @@ import { Button } from '../../button.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
 import { Pending } from '../controls.tsx'
-import { PostBody } from '../post-body.tsx'
 import { ReviewDialog, SendButton } from '../review/review-dialog.tsx'
 import { useReview } from '../review/use-review.ts'
 import css from '../social.module.css'
@@ -84,7 +84,11 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
             <p>{text('updates.removed', { count: Math.max(1, countMessages(data.removed)) })}</p>
           </Notice>
           <div className={css.card}>
-            <PostBody content={{ units: data.removed, attachments: [] }} limit={20} loadFile={async () => new Blob()} />
+            {[...new Set(data.removed.slice(0, 20).map((unit) => plainLine(unit.text || (unit.name ?? ''), 300)))].map((line) => (
+              <p key={line} dir="auto">
+                {line}
+              </p>
+            ))}
           </div>
         </>
       )}

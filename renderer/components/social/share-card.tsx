@@ -1,0 +1,36 @@
+import { useMemo } from 'react'
+import { Link } from 'wouter'
+import { posts } from '../../../node-core/contract/api/social/posts.ts'
+import { type CardSource, cardOf } from '../../../node-core/contract/social/card.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { LinkedCard } from './linked-card.tsx'
+import { type LoadFile, PostBody } from './post-body.tsx'
+
+export interface ShareProps {
+  id: string
+  post: CardSource
+  /** The post is the version in a consent request, and not one of the user's own. */
+  review?: true | undefined
+}
+
+export function useShareFiles({ id, review }: ShareProps): LoadFile {
+  const { download } = useClient()
+  return async (index) => (await download(posts['posts.file'], { post: id, index, review })).blob()
+}
+
+/** A share that may be in no feed yet. Its conversation opens in the reader. */
+export function ShareCard(props: ShareProps) {
+  const { id, post, review } = props
+  const text = useText()
+  const card = useMemo(() => cardOf(post), [post])
+  const loadFile = useShareFiles(props)
+  const to = review ? `/notifications/${id}` : `/shares/${id}/text`
+  const hasConversation = post.content.units.length > 0
+  return (
+    <>
+      {hasConversation ? <LinkedCard card={card} to={to} /> : <PostBody content={post.content} loadFile={loadFile} />}
+      {(hasConversation || post.truncated) && <Link href={to}>{text('social.open')}</Link>}
+    </>
+  )
+}
