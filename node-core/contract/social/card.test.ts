@@ -96,3 +96,9 @@ it('gives a bounded, well-formed highlight for any units, including lines of 10,
     }),
   )
 })
+
+it('leaves out a question that the title contains', () => {
+  const content = contentOf(ask('Why does rye keep so long?'), answer('It holds water.'))
+  expect(cardOf({ content }).question).toBe('Why does rye keep so long?')
+  expect(cardOf({ content: { ...content, title: 'Hey, Why does rye keep so long? I bake…' } }).question).toBeUndefined()
+})

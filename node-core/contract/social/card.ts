@@ -45,7 +45,7 @@ export function cardOf(post: CardSource): Card {
   if (limited || warning) return { warning, limited }
   const highlight = highlightOf(post)
   const title = plainLine(content.title ?? '', TITLE_CHARACTERS) || undefined
-  const question = highlight?.question
+  const question = highlight?.question && title?.includes(highlight.question) ? undefined : highlight?.question
   const rest = title && question && afterTitle(withoutGreeting(title), question)
   // A title that is only the start of the question gives way to it.
   const isCutQuestion = rest?.startsWith('…')

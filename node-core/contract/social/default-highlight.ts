@@ -18,7 +18,7 @@ const LONG_INTRODUCTION = 200
 const courtesy =
   /^[^\p{L}\p{N}]{0,9}(?:sure|certainly|of course|absolutely|great|perfect|excellent|okay|got it|understood|no problem|thank(?:s| you)|hello|hi|happy to|i['’]d be (?:happy|glad)|i understand|it sounds like|qué bien|(?:that|it)['’]s (?:an? )?(?:great|good|wonderful|excellent|fantastic)|claro|por supuesto|perfecto|excelente|genial|entiendo|entendido|gracias|hola|dale|(?:muy |qué )?buen[ao] (?:pregunta|idea)|gerne|natürlich|bien sûr)(?!\p{L})/iu
 const excuse =
-  /\b(?:as an ai|i(?:['’]m| am) (?:sorry|an ai|unable|not able)|i apologi[sz]e|apologies|i (?:do not|don['’]t|cannot|can['’]t) (?:have|access|browse|provide)|(?:could|can) you (?:please )?(?:provide|clarify)|please provide|api error|lo (?:siento|lamentamos)|no (?:puedo|tengo acceso)|tut mir leid)\b/i
+  /\b(?:as an ai|i(?:['’]m| am) (?:sorry|an ai|unable|not able)|i apologi[sz]e|apologies|i (?:do not|don['’]t|cannot|can['’]t) (?:have|access|browse|provide)|(?:could|can) you (?:please )?(?:provide|clarify)|please provide|api error|lo (?:siento|lamentamos)|como (?:un )?modelo de lenguaje|no (?:puedo|tengo acceso)|tut mir leid)\b/i
 const announcement =
   /^[^\p{L}\p{N}]{0,9}(?:here(?:['’]s| is| are)|below (?:is|are)|aquí (?:tienes|te|va|está)|acá (?:te|va)|a continuación|te (?:lo |la )?(?:explico|dejo|respondo|cuento|doy)|vamos|voy a|hier (?:ist|sind)|voici)/iu
 const sentenceEnd = /(?<=[.!?]\*{0,2}\s)(?=\s*[^\p{Ll}\s])|(?<=[。！？\n])/u
