@@ -170,10 +170,11 @@ export const socialFeatures = networkFeatures
     hosted: ['feed', 'retention.get'],
     async create(
       context,
-      { delivery, reconcile, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library },
+      { delivery, reconcile, notifications, circles, people, sharing, fediverse, timeline: { posts: timeline }, library },
     ) {
       const { createFeed } = await import('../social/feed/feed.ts')
       return createFeed(context, {
+        circles,
         delivery,
         reconcile,
         notifications,

@@ -127,6 +127,7 @@ export function constructedSamples(
     'circle.get-roster': { body: { circle }, reply: { epoch: signedEpoch, cards: [card] } },
     'circle.key': { body: signedEpoch },
     'circle.key-wanted': { body: { circle, epoch } },
+    'circle.pins': { body: { circle, signed: bytes(200) } },
     'circle.removing': { body: { circle, who: verifyCard(card, Date.now()).account, epoch: 1, version: 1 } },
     'circle.refresh': { body: { circle } },
     'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },

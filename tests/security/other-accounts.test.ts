@@ -38,7 +38,7 @@ const otherFields = new Set(
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
   approve number messages retoldBy meaning tailnet level use cards known with highlight backup total
-  approved notices phone assistant document ask
+  approved muted notices phone assistant document ask
   stream subscription route input place pictures site stopped discardProfile merge all
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
@@ -373,6 +373,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     role: 'member',
     index: 0,
     answer: 'granted',
+    level: 'none',
     emoji: '👍',
   }
 

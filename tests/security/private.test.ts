@@ -43,6 +43,7 @@ const counts = async () => ({
   projects: await answer('projects.list'),
   hits: (await answer('search.find', { q: 'plan', in: 'all' })).total,
   posts: (await answer('feed.list', { person: ada.did, count: true })).total,
+  topics: await answer('feed.topics', { circle }),
   shares: await answer('shares.of-circle', { circle }),
   unread: (await answer('notifications.list')).unread,
 })

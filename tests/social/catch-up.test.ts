@@ -53,6 +53,19 @@ it('gets a post and a revocation from a fellow member after 25 days, while the a
   })
 })
 
+it('gets the pins from a fellow member after 25 days, while the owner stays away', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit, visits } = world
+  const id = await visit(ada, () => post(ada))
+  await visit(bo)
+  await visit(ada, () => ada.call('feed.pin', { id }))
+  expect(await visit(cy, () => cy.call('feed.circle', { circle }))).toMatchObject({ pinned: [{ id }] })
+  await world.wait(25 * DAY)
+  expect(await visit(bo, () => bo.call('feed.circle', { circle }))).toMatchObject({ pinned: [] })
+  await visits(cy)
+  expect(await visit(bo, () => bo.call('feed.circle', { circle }))).toMatchObject({ pinned: [{ id }] })
+})
+
 it.each(['owner', 'member'])('passes member lists, but no posts, across the %s’s block', async (blocker) => {
   await using world = await start()
   const { ada, bo, cy, di, visit, visits } = world

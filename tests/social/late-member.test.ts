@@ -27,3 +27,22 @@ it('gives a late member the likes of a post without replies', async () => {
   await joinCircle(ann, circle, cat)
   expect((await cat.call('feed.list', {})).items).toMatchObject([{ likes: 1 }])
 })
+
+it.each([true, false])(
+  'tells a late member how many earlier posts are to come only if they may read them (history: %s)',
+  async (history) => {
+    await using ann = await socialNode({ handle: 'ann' })
+    await using cat = await socialNode({ handle: 'cat' })
+    const circle = await circleOf(ann, 'Library', [], history)
+    const id = await publish(ann, 'Start here', { circles: [circle] })
+    await ann.call('feed.pin', { id })
+    let isCutOff = true
+    cat.delivery.extend({ filter: ({ type }) => !isCutOff || !/^(post|catch-up)\./.test(type) })
+    await joinCircle(ann, circle, cat)
+    expect((await cat.call('feed.circle', { circle })).arriving).toEqual(history ? { held: 0, total: 1 } : null)
+    isCutOff = false
+    await cat.call('reconcile.run', {})
+    await settled(ann, cat)
+    expect(await cat.call('feed.circle', { circle })).toMatchObject({ arriving: null, pinned: history ? [{ id }] : [] })
+  },
+)

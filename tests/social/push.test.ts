@@ -1,9 +1,11 @@
 /** Web Push to Bo's browser, through a push service on loopback. */
+
 import { createPublicKey, verify } from 'node:crypto'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { browserSession } from '../kit/nodes/browser-session.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, type ChatNode, withChats } from '../kit/social/chats.ts'
+import { circleOf, publish } from '../kit/social/feed.ts'
 import { pushService } from '../kit/social/push-service.ts'
 import { sdpWith } from '../kit/social/realtime.ts'
 
@@ -15,7 +17,7 @@ let browser: Awaited<ReturnType<typeof browserSession>>
 const input = (more = {}) => ({
   ...service.subscription,
   host: 'vivim.example',
-  titles: { message: 'Message', call: 'Call', reply: 'Reply' },
+  titles: { message: 'Message', call: 'Call', reply: 'Reply', share: 'Posts' },
   ...more,
 })
 const payloads = () => service.received.map(({ text }) => JSON.parse(text))
@@ -77,6 +79,26 @@ it('sends a Web Push notification for calls and replies, but not for likes', asy
   await settled(ada, bo)
   expect(payloads()).toMatchObject([{ title: 'Reply', path: `/post/${id}` }, { title: 'Call' }])
   expect(service.received[1]?.headers.ttl).toBe('45')
+})
+
+it('sends one push for a circle’s unread posts, and none once the circle is muted', async () => {
+  await browser('POST push', input({ content: true }))
+  const circle = await circleOf(ada, 'Choir', [bo])
+  for (const level of ['all', 'none'] as const) {
+    await bo.call('circles.set-notifications', { circle, level })
+    for (const text of ['One', 'Two']) await publish(ada, text, { circles: [circle] })
+    await settled(ada, bo)
+    await bo.call('feed.mark-seen', { circle })
+  }
+  expect(payloads()).toMatchObject([{ title: 'Choir', body: 'Posts', path: `/circles/${circle}` }])
+})
+
+it('keeps a muted chat out of pushes and the unread total', async () => {
+  await bo.call('chats.mute', { chat })
+  await say('Quiet')
+  expect(service.received).toEqual([])
+  expect(await bo.call('chats.unread', {})).toMatchObject({ messages: 0 })
+  expect(await bo.call('chats.mute', { chat, muted: false })).toMatchObject({ muted: false, unread: 1 })
 })
 
 it.each([404, 410])('drops a push subscription when the push service answers %i', async (status) => {

@@ -71,6 +71,8 @@ it('syncs the profile, contacts, circles, posts and read marks with an accountâ€
   expect(await unreadCircles(bob)).toEqual([circle])
   await second.call('feed.mark-seen', { circle })
   await expect.poll(() => unreadCircles(bob), longPoll).toEqual([])
+  await second.call('circles.set-notifications', { circle, level: 'replies' })
+  await expect.poll(() => bob.call('circles.get', { circle }), longPoll).toMatchObject({ notifications: 'replies' })
 
   const later = await publish(alice, 'Soon gone', { people: [bob.did] })
   await expect.poll(() => feedIds(second), longPoll).toContain(later)

@@ -5,6 +5,7 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.ts'
 import type { circles as methods } from '../../contract/api/social/circles.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
@@ -17,12 +18,26 @@ import { createLinks } from './links.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
+import { createPins } from './pins.ts'
 import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
-import { type CirclesDeps, circles, epochKeys, epochName, invitations, joinedCircle, joinedCircles } from './store.ts'
+import {
+  type CirclesDeps,
+  circleScope,
+  circles,
+  epochKeys,
+  epochName,
+  expectedPosts,
+  invitations,
+  joinedCircle,
+  joinedCircles,
+} from './store.ts'
 import { linkCircleTopics } from './topics.ts'
 import type { Circles, Roster } from './types.ts'
 import { forgetFinished, receiveRemovals } from './waiting.ts'
+
+/** Some of the posts that the owner counted may never come, such as those of a former member. */
+const AWAIT_POSTS_MS = 7 * DAY
 
 export function createCircles(
   context: ContextWith<
@@ -86,6 +101,13 @@ export function createCircles(
     },
     listSteps,
     ...createLinks(context, deps, owner, changed),
+    ...createPins(context, deps, joining),
+    async awaitedPosts(account, id) {
+      const expected = await context.records(account).get(expectedPosts, id)
+      if (!expected || context.clock.now() > expected.time + AWAIT_POSTS_MS) return 0
+      // Tombstones count, so that a revocation does not look like a missing post.
+      return (await deps.reconcile.heads(account, circleScope(id), 0)).length < expected.posts ? expected.posts : 0
+    },
     onChange: (listener) => void listeners.push(listener),
     ...reading,
     ...checkIncoming(context, { ...deps, ...reading, offers, joining, askForKey }),

@@ -82,7 +82,7 @@ async function editedSettings(
 
 export function circleHandlers(
   context: ContextWith<'clock' | 'random' | 'records'>,
-  { delivery, people, owner, offers, joining, changed, membership, reconcile }: HandlerDeps,
+  { delivery, people, owner, offers, joining, changed, membership, notifications, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {
     const found = (await joinedCircle(context.records(account), account, id)) ?? (await offers.get(account, id))
@@ -146,7 +146,13 @@ export function circleHandlers(
       (a, b) => circleRoles.indexOf(a.role) - circleRoles.indexOf(b.role) || a.person.name.localeCompare(b.person.name),
     )
     const openLinks = 'members' in found ? openLinksOf(found, context.clock.now()).length : 0
-    return { ...(await summary(account, found)), members, waiting, openLinks }
+    return {
+      ...(await summary(account, found)),
+      notifications: (await notifications.levels(account)).get(circle) ?? 'all',
+      members,
+      waiting,
+      openLinks,
+    }
   }
 
   /** Members are matched locally first, so that one whose node is gone can still be removed. */
@@ -236,6 +242,11 @@ export function circleHandlers(
     async 'circles.rotate'({ circle }, { account }) {
       await context.records(account).update(async (batch) => owner.rotate(batch, await ownedCircle(batch, account, circle)))
       return detail(account, circle)
+    },
+    async 'circles.set-notifications'({ circle, level }, { account }) {
+      await find(account, circle)
+      await notifications.setLevel(account, circle, level)
+      return await detail(account, circle)
     },
     async 'circles.delete'({ circle }, { account }) {
       await context.records(account).update(async (batch) => {

@@ -11,6 +11,7 @@ import type { AskForKey } from './catch-up.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
 import { circleCards, circleInvite, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
+import { takePins } from './pins.ts'
 import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
 import {
   type CirclesDeps,
@@ -19,6 +20,7 @@ import {
   circles,
   epochKeys,
   epochName,
+  expectedPosts,
   forgetCircle,
   hasAccepted,
   hasCurrentKey,
@@ -92,7 +94,7 @@ export function receiveFromOwners(
   async function applyUpdate(
     account: Did,
     from: Did,
-    { key, complete, signed, ...state }: Update,
+    { key, complete, signed, pins, posts, ...state }: Update,
     time: number,
   ): Promise<boolean> {
     const records = context.records(account)
@@ -114,6 +116,7 @@ export function receiveFromOwners(
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
       batch.put(circles, id, circle)
       batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
+      if (posts) batch.put(expectedPosts, id, { posts, time: context.clock.now() })
       return circle
     }
     const stored = await storeMembership(
@@ -123,6 +126,7 @@ export function receiveFromOwners(
           await changed(account)
       },
     )
+    if (stored && pins) await takePins(context, delivery, account, pins).catch(ignoreErrors('proof-invalid', 'forbidden'))
     if (stored && !complete && !hasCurrentKey(stored)) await askForList(account, id, stored.epoch.id, from)
     if (!stored || !isParticipant(stored, account)) return false
     if (can(findMember(stored, account), 'view')) await offers.delete(account, id)

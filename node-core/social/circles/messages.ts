@@ -1,9 +1,11 @@
 /** Messages between a circle's owner and its members. Delivery encrypts each to its recipient with HPKE. */
+
 import { z } from 'zod'
 import { count, did } from '../../contract/api/fields.ts'
 import { assignableRole } from '../../contract/api/social/circles.ts'
+import { MAX_PINS } from '../../contract/api/social/feed.ts'
 import { circleId } from '../../contract/social/policy.ts'
-import { symmetricKey } from '../../contract/social/post.ts'
+import { postId, symmetricKey } from '../../contract/social/post.ts'
 import { control, defineMessage, defineStatement } from '../../network/delivery/index.ts'
 import { givenName } from '../people/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
@@ -31,11 +33,17 @@ export const circleRemoved = defineMessage('circle.removed', control.members, z.
   ...fromOwner,
   allowance: 'protective',
 })
-/** From a circle's owner: its settings and current key, with all members or only the changed ones. @since 0.1.0 */
+/** From a circle's owner: its settings and current key, with all members or only the changed ones. A new member also gets the pins, and how many posts to expect. @since 0.1.0 */
 export const circleUpdate = defineMessage(
   'circle.update',
   control.members,
-  circleState.extend({ key: symmetricKey, complete: z.boolean(), signed: statement.optional() }),
+  circleState.extend({
+    key: symmetricKey,
+    complete: z.boolean(),
+    signed: statement.optional(),
+    pins: statement.optional(),
+    posts: count.optional(),
+  }),
   { ...fromOwner, allowance: 'control' },
 )
 /** Contact cards, with which members reach each other while the owner is offline. @since 0.1.0 */
@@ -79,6 +87,25 @@ export const rosterStatement = defineStatement(
 )
 /** Signed on joining and kept by the owner, so that a member who has lost everything can tell that they did join. @since 0.1.0 */
 export const joinStatement = defineStatement('circle.join-statement', z.object({ circle: circleId }))
+
+/** A circle's pinned posts, latest first, signed by its owner. The highest version wins. @since 0.7.0 */
+export const pinsStatement = defineStatement(
+  'circle.pins-statement',
+  z.object({
+    circle: circleId,
+    version: count,
+    posts: z
+      .array(postId)
+      .max(MAX_PINS)
+      .refine((ids) => new Set(ids).size === ids.length),
+  }),
+)
+export type PinList = z.output<typeof pinsStatement.schema>
+/** From a circle's owner: its changed pins. @since 0.7.0 */
+export const circlePins = defineMessage('circle.pins', 'group', z.object({ circle: circleId, signed: statement }), {
+  stream: ({ circle }) => `pins ${circle}`,
+  optional: true,
+})
 
 /** An epoch as any member can pass it on. `members` is absent for an earlier epoch, of which only the key matters. */
 export const signedEpoch = z.object({

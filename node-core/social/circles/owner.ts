@@ -10,6 +10,7 @@ import { isDid, Parked } from '../../network/delivery/index.ts'
 import { joinsEarly } from '../older-nodes/index.ts'
 import { givenNames, rememberNames } from '../people/index.ts'
 import { anonymousPostsSince, sendAnonymous } from './anonymous/store.ts'
+import type { Update } from './joining.ts'
 import {
   CARDS_PER_MESSAGE,
   circleCards,
@@ -19,6 +20,7 @@ import {
   circleUpdate,
   rosterStatement,
 } from './messages.ts'
+import { signedPins } from './pins.ts'
 import { openLinksOf } from './roster.ts'
 import {
   activeMembers,
@@ -70,7 +72,7 @@ export interface Owner {
 
 export function createOwner(
   context: ContextWith<'clock' | 'random' | 'records'>,
-  { delivery, notifications, people, membership }: CirclesDeps,
+  { delivery, notifications, people, membership, reconcile }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {
   /** Whether an invited person gets the key is decided when they are invited. */
@@ -106,7 +108,12 @@ export function createOwner(
     return { ...circle, epoch }
   }
 
-  async function sendUpdate(batch: RecordBatch, circle: StoredCircle, to: readonly Member[], only?: Member): Promise<void> {
+  async function sendUpdate(
+    batch: RecordBatch,
+    circle: StoredCircle,
+    to: readonly Member[],
+    { only, ...forNewMember }: { only?: Member } & Pick<Update, 'pins' | 'posts'> = {},
+  ): Promise<void> {
     if (to.length === 0) return
     const { id, owner, nonce, settings, epoch, members } = circle
     const stored = await batch.get(epochKeys, epochName(id, epoch.id))
@@ -119,6 +126,7 @@ export function createOwner(
       signed: stored.signed,
       members: only ? [only] : members,
       complete: !only,
+      ...forNewMember,
     }
     delivery.send(batch, owner, circleUpdate, body, idsOf(to))
   }
@@ -156,7 +164,10 @@ export function createOwner(
   async function sendWhole(batch: RecordBatch, circle: StoredCircle, member: Member): Promise<void> {
     const others = circle.members.filter(({ id, state }) => id !== member.id && state !== 'removed')
     await sendCards(batch, circle, others, [member])
-    await sendUpdate(batch, circle, [member])
+    const heads = await reconcile.heads(circle.owner, circleScope(circle.id), circle.settings.history ? 0 : member.since)
+    const posts = heads.filter(({ removed }) => !removed).length
+    const pins = await signedPins(delivery, batch, circle.owner, circle)
+    await sendUpdate(batch, circle, [member], { ...(pins && { pins }), ...(posts > 0 && { posts }) })
   }
 
   async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
@@ -174,7 +185,7 @@ export function createOwner(
     if (state === 'invited') sendInvitation(batch, circle, member)
     if (state === 'removed') delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version }, [id])
     else await sendCards(batch, circle, [member], others)
-    await sendUpdate(batch, circle, others, member)
+    await sendUpdate(batch, circle, others, { only: member })
     if (idsOf(readers).includes(id)) await sendWhole(batch, circle, member)
     if (state === 'active' && findMember(before, id)?.state !== 'active')
       for (const post of await anonymousPostsSince(batch, circle.id, member.since))

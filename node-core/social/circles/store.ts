@@ -14,7 +14,7 @@ import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 import { forgetAnonymous } from './anonymous/store.ts'
-import { invitationBody, statement } from './messages.ts'
+import { invitationBody, type PinList, pinsStatement, statement } from './messages.ts'
 import {
   activeMembers,
   can,
@@ -30,7 +30,10 @@ import {
 import type { AnonymousRoute } from './types.ts'
 
 export interface CirclesDeps {
-  delivery: Pick<Delivery, 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'sign' | 'verify' | 'unpark'>
+  delivery: Pick<
+    Delivery,
+    'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'sendGate' | 'sign' | 'verify' | 'unpark'
+  >
   membership: Membership
   reconcile: Reconcile
   people: People
@@ -82,6 +85,19 @@ export const deletedCircles = defineCollection({
   name: 'circles.deleted',
   schema: z.object({ nonce: invitationBody.shape.nonce, versions: z.record(z.string(), count) }),
 })
+
+/** The highest wins. The hash decides between lists that two of the owner's computers gave the same version. */
+export const pinRank = ({ version, posts }: PinList): string =>
+  String(version).padStart(16, '0') + scopedId('circle-pins', ...posts).slice(0, 8)
+/** By circle id. */
+export const pinLists = defineCollection({
+  name: 'circles.pins',
+  schema: z.object({ list: pinsStatement.schema, signed: statement }),
+  merge: (older, newer) => (pinRank(older.list) > pinRank(newer.list) ? older : newer),
+})
+
+/** By circle id: how many posts the owner held for this account when it joined. */
+export const expectedPosts = defineCollection({ name: 'circles.expected', schema: z.object({ posts: count, time }) })
 
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
 export const rosterHash = (members: readonly Member[]): string =>
@@ -147,6 +163,8 @@ export async function forgetCircle(batch: RecordBatch, id: string): Promise<void
   if (owner) batch.put(formerCircles, id, owner)
   batch.delete(circles, id)
   batch.delete(invitations, id)
+  if (await batch.get(pinLists, id)) batch.delete(pinLists, id)
+  if (await batch.get(expectedPosts, id)) batch.delete(expectedPosts, id)
   for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)
   for (const { key } of await batch.all(joinProofs, id)) batch.delete(joinProofs, key)
   await forgetAnonymous(batch, id)

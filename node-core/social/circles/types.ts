@@ -61,6 +61,12 @@ export interface Circles {
   closeLink(account: Did, link: string): Promise<void>
   /** Adds the person who used a link, and queues their posts. Errors: `not-found`, `already-there`, `too-large`, `members-awaited`. */
   admit(account: Did, circle: string, who: Did, link: string): Promise<void>
+  /** By circle: the ids that its owner has pinned. The account may not have those posts. */
+  pins(account: Did): Promise<ReadonlyMap<string, readonly string[]>>
+  /** `change` runs inside a batch. Errors: `not-found`, `forbidden`, `too-large`. */
+  changePins(account: Did, circle: string, change: (posts: readonly string[]) => Promise<string[]>): Promise<void>
+  /** How many posts a new member should get in all. Zero once they have arrived. */
+  awaitedPosts(account: Did, circle: string): Promise<number>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
   /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
   onChange(listener: (account: Did) => Promise<unknown>): void

@@ -3,6 +3,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { Library } from '../../library/conversations/index.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { Circles } from '../circles/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -31,6 +32,7 @@ export interface FeedServices {
   notifications: Notifications
   reconcile: Reconcile
   people: People
+  circles: Pick<Circles, 'awaitedPosts' | 'changePins' | 'pins' | 'roster'>
   sharing: Sharing
   library: Library
   timeline: Timeline

@@ -13,6 +13,7 @@ import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
 import { asCard, withoutKnown } from './cards.ts'
 import { catchUpThreads } from './catch-up-threads.ts'
+import { createCircleLibrary } from './circle-library.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { createSharedWith } from './direct.ts'
 import { exportPosts } from './export.ts'
@@ -55,6 +56,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   catchUpThreads(deps, posts, threads)
   const views = createViews(deps)
   const sharedWith = createSharedWith(deps)
+  const circleLibrary = createCircleLibrary(deps, views)
   const pageOf = createPages(deps, views)
   const { countUnread, ...unreadHandlers } = createUnread(deps)
   const tasks = context.scheduler.scope('removing old posts')
@@ -134,6 +136,12 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       if (isReply(reply)) await reactions.likeReply(account, reply, active)
       else await reactions.set(account, id, kind, active)
       return await itemOf(account, isReply(reply) ? reply.post.id : id)
+    }
+  const pin =
+    (isPinned: boolean) =>
+    async ({ id, circle }: { id: string; circle?: string | undefined }, { account }: { account: Did }) => {
+      await circleLibrary.pin(account, (await posts.require(account, id, 'view')).post, isPinned, circle)
+      return await itemOf(account, id)
     }
   const mute =
     (isMuted: boolean) =>
@@ -222,12 +230,14 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         ...(await responses.reactions(account, id)),
       }
     },
+    closeAccount: ({ id }) => circleLibrary.close(id),
     start: () => tasks.run('sweep', sweep),
     async stop() {
       await Promise.all([tasks.stop(), ...pulls.values()])
     },
     handlers: {
       ...unreadHandlers,
+      ...circleLibrary.handlers,
       async 'feed.list'({ count, since, known, with: partner, ...given }, call) {
         const { account } = call
         const query = { ...given, closed: await closedPosts(call.scope) }
@@ -273,6 +283,8 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       }),
       'feed.mute': ifOpen(mute(true)),
       'feed.unmute': ifOpen(mute(false)),
+      'feed.pin': ifOpen(pin(true)),
+      'feed.unpin': ifOpen(pin(false)),
       'feed.like': ifOpen(toggle('like', true)),
       'feed.unlike': ifOpen(toggle('like', false)),
       'feed.reshare': ifOpen(toggle('reshare', true)),

@@ -91,12 +91,16 @@ export function createPosts(deps: FeedDeps) {
         for (const listener of listeners) await listener.added(account, post.id)
       // More turns are no news, and leave the notices about the post as they are.
       const isExtension = hasGrown && before !== undefined && summaryOf(post) === summaryOf(before.post)
-      if (before && !isExtension && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
-      if (kind && !isExtension)
+      const isRetitled = before !== undefined && summaryOf(before.post) !== summaryOf(post)
+      if (isRetitled) await notifications.retractAll(account, post.id, before.post.circle?.id)
+      // A circle's posts share a notification, which cannot tell a repeat.
+      const isRepeat = kind === 'share' && before?.post.circle && !isRetitled
+      if (kind && !isExtension && !isRepeat)
         await notifications.notify(account, {
           kind,
           from: post.author,
           subject: post.id,
+          circle: post.circle,
           text: summaryOf(post),
           written: post.published,
         })
@@ -120,7 +124,7 @@ export function createPosts(deps: FeedDeps) {
       )
     }
     if (post.author !== account) await removeThread(account, post.id)
-    await notifications.retractAll(account, post.id)
+    await notifications.retractAll(account, post.id, post.circle?.id)
     if (post.package) await sharing.releasePackage(account, post.id)
     await positions.forget(account, post.id)
     await timeline.remove(account, post)

@@ -106,6 +106,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         kind: 'like',
         from,
         subject: post.id,
+        circle: post.circle,
         key: reply.id,
         text: reply.body.warning || reply.body.text,
         written: time,
@@ -130,6 +131,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         kind,
         from,
         subject: post.id,
+        circle: post.circle,
         text: summaryOf(post),
         written: time,
       })

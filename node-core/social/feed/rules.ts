@@ -8,6 +8,9 @@ export const isExpired = ({ expires }: StoredPost, now: number): boolean => expi
 export const isOfProject = (post: StoredPost, { circle, hashes }: ProjectLink): boolean =>
   post.circle?.id === circle && (post.projects ?? []).some((hash) => hashes.includes(hash))
 export const tagsOf = ({ content }: StoredPost): string[] => hashtagsIn(content.comment ?? '')
+/** A conversation, or a post with a topic. A view limit hides which it is. */
+export const belongsInLibrary = (post: StoredPost): boolean =>
+  Boolean(post.limited || post.extent?.units || post.content.units.length || tagsOf(post).length)
 /** A line for notifications. A content warning takes the place of the content. */
 export const summaryOf = ({ content }: StoredPost): string => content.warning || content.title || content.comment || ''
 export const refOf = ({ id, author, key }: { id: string; author: string; key: string }) =>

@@ -23,6 +23,7 @@ export async function notifyOfReply(deps: FeedDeps, account: Did, post: StoredPo
     kind: isMention ? 'mention' : 'reply',
     from: author,
     subject: post.id,
+    circle: post.circle,
     key: id,
     text: body.warning || body.text,
     written: body.published,

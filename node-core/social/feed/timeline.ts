@@ -169,7 +169,7 @@ export function createTimeline(
       return logged.map((found, n) => found ?? cached[n])
     },
     /** Calls `listener` after a change outside the log. */
-    onCached: (listener: (account: number) => void): void => cache.onChange(listener),
+    onCached: (listener: (account: number, post?: string) => void): void => cache.onChange(listener),
     forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
     trim: cache.trim,
     /** Stores an own post that is new. */

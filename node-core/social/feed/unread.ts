@@ -67,8 +67,10 @@ export function createUnread(
   /** Other people's posts in circles, and whether each circle's mark covers them. */
   async function circlePosts(account: Did) {
     const now = context.clock.now()
-    const posts = (await timeline.newestLogged(account, POSTS_COUNTED)).flatMap(({ post, arrived }) =>
-      post.circle && arrived && arrived <= now && !isExpired(post, now) ? { post, arrived, circle: post.circle.id } : [],
+    const posts = (await timeline.newestLogged(account, POSTS_COUNTED)).flatMap(({ post, arrived }, n) =>
+      post.circle && arrived && arrived <= now && !isExpired(post, now)
+        ? { post, arrived, circle: post.circle.id, isAtLimit: n === POSTS_COUNTED - 1 }
+        : [],
     )
     const circles = [...new Set(posts.map(({ circle }) => circle))]
     const [marks, first] = await Promise.all([context.records(account).getMany(circleMarks, circles), firstMark(account)])
@@ -78,6 +80,7 @@ export function createUnread(
   async function markCircle(account: Did, circle: string): Promise<void> {
     if ((await timeline.count(account, lists.circle(circle))) === 0)
       throw new VivimError('not-found', 'You have no posts of such a circle.')
+    await notifications.dismissPosts(account, circle)
     const arrivals = (await circlePosts(account)).flatMap((one) => (one.circle === circle && !one.isSeen ? one.arrived : []))
     if (arrivals.length === 0) return
     await context.records(account).update(async (batch) => {
@@ -107,10 +110,12 @@ export function createUnread(
         unseen.filter(({ post }) => !relationOf(post.author).hidden),
         ({ circle }) => circle,
       )
+      const oldest = [...byCircle.values()].flatMap((posts) => posts.slice(-1)).filter(({ isAtLimit }) => !isAtLimit)
       return {
         posts: arrived.filter((id) => !inCircles.some(({ post, isSeen }) => isSeen && post.id === id)).length,
         ...(replied.length > 0 && { replies: replied.length }),
         ...(byCircle.size > 0 && { circles: Object.fromEntries([...byCircle].map(([circle, { length }]) => [circle, length])) }),
+        ...(oldest.length > 0 && { oldest: Object.fromEntries(oldest.map(({ circle, post }) => [circle, post.id])) }),
         since,
       }
     },

@@ -13,7 +13,7 @@ import { asCard, createCardFields } from './cards.ts'
 import type { FeedDeps } from './deps.ts'
 import { passagesOf } from './passages.ts'
 import type { StoredReply } from './responses.ts'
-import { isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
+import { belongsInLibrary, isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
 import { createStats } from './stats.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
@@ -28,6 +28,7 @@ export interface FeedQuery {
   tag?: string | undefined
   cards?: boolean | undefined
   project?: ProjectLink
+  library?: boolean
   /** The posts that are outside the caller's scope. */
   closed: ReadonlySet<string>
   cursor?: string | undefined
@@ -97,6 +98,7 @@ export function createViews(deps: FeedDeps) {
       people.persons(account, named),
       library.existing(asOwner(accountOf(account)), copies),
     ])
+    const pins = entries.some(({ post }) => post.circle) ? await deps.circles.pins(account) : undefined
     // One at a time, because each may open a package.
     const cardFields = await Array.fromAsync(entries, ({ post }) => cardFieldsOf(account, post))
     return shown.map(({ entry, resharer, quote, verified, last }, n) => {
@@ -120,6 +122,7 @@ export function createViews(deps: FeedDeps) {
         own: post.author === account,
         text: textOf(post.content),
         tags: tagsOf(entry.post),
+        pinned: pins?.get(post.circle?.id ?? '')?.includes(post.id) ?? false,
         unread: unreadOf(entry),
         resharedBy: resharer ? personOf(resharer) : null,
         quoteAuthor: quote ? personOf(quote.author) : null,
@@ -133,7 +136,7 @@ export function createViews(deps: FeedDeps) {
 
   async function list(
     account: Did,
-    { person, circle, tag, project, closed, cursor, limit, cards }: FeedQuery,
+    { person, circle, tag, project, library: onlyLibrary, closed, cursor, limit, cards }: FeedQuery,
   ): Promise<{ items: FeedItem[]; next: Cursor | null }> {
     const [source, ...filters] = [
       circle && lists.circle(circle),
@@ -143,6 +146,7 @@ export function createViews(deps: FeedDeps) {
     const matches = ({ post }: TimelineEntry): boolean =>
       !isExpired(post, clock.now()) &&
       !isClosed(post, closed) &&
+      (!onlyLibrary || belongsInLibrary(post)) &&
       (!project || isOfProject(post, project)) &&
       (!source || [source, ...filters].every((name) => listsOf(post).includes(name)))
     const listed: TimelineEntry[] = []

@@ -1,4 +1,4 @@
-/** The read methods. */
+/** The read methods, and muting. */
 
 import type { Chat, ChatMessage, chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -36,7 +36,7 @@ const CHATS_PER_STEP = 8
 export type Views = ReturnType<typeof createViews>
 
 export function createViews(
-  { context: { records, clock }, people, delivery }: MessagesDeps,
+  { context: { records, clock }, people, delivery, notifications }: MessagesDeps,
   history: History,
   live: Live,
   passed: PassedMail,
@@ -154,6 +154,7 @@ export function createViews(
       owner: group ? owner : null,
       manages: group && owner === account && state === 'active',
       unread: state === 'request' ? latest.filter(({ event }) => !event).length : await records(account).count(unreadRecords, id),
+      muted: (await notifications.levels(account)).get(id) === 'none',
       last: last ? { ...lineOf(account, last, await people.person(account, last.from)), text } : null,
     }
   }
@@ -174,10 +175,25 @@ export function createViews(
       })
       return { items: views, next: next as Cursor | null }
     },
-    'chats.unread': async (_, { account }) => ({
-      messages: await records(account).count(unreadRecords),
-      requests: await history.requestCount(account),
-    }),
+    async 'chats.unread'(_, { account }) {
+      const muted = [...(await notifications.levels(account))].flatMap(([id, level]) => (level === 'none' ? id : []))
+      const [all, inMuted] = await Promise.all([
+        records(account).count(unreadRecords),
+        records(account).countMany(unreadRecords, muted),
+      ])
+      return {
+        messages: Math.max(
+          0,
+          inMuted.reduce((rest, count) => rest - count, all),
+        ),
+        requests: await history.requestCount(account),
+      }
+    },
+    async 'chats.mute'({ chat, muted }, { account }) {
+      const found = await find(account, chat)
+      await notifications.setLevel(account, chat, muted ? 'none' : 'all')
+      return await chatView(account, found)
+    },
     async 'chats.messages'({ chat, cursor, limit }, { account }) {
       const state = chat && (await find(account, chat)).state
       const page = await records(account).list(messageRecords, { group: chat, cursor, limit })

@@ -10,8 +10,10 @@ import type { ScopedCall } from '../../library/conversations/index.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
 import { foreground } from '../../util/foreground.ts'
 import { createLocks } from '../../util/lock.ts'
+import { circleOfPost, earlierThan, postsGroup, postsIn, withoutPosts } from './circle-posts.ts'
+import { createLevels } from './levels.ts'
 import { publishRefresh } from './refresh.ts'
-import type { Notice, Notifications, Senders } from './types.ts'
+import type { Notice, Notifications, Senders, StoredNotice } from './types.ts'
 
 const MAX_NOTIFICATIONS = 2000
 const RECENT_NOTICES = 200
@@ -25,14 +27,17 @@ const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
 export function createNotifications(
-  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'sharedRows' | 'storage'>,
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'records' | 'sharedRows' | 'storage'>,
   senders: Senders,
 ): Notifications & Feature<typeof notifications> {
   const { clock, pubsub, reader } = context
-  const stored = createSharedCache<Notice & { time: number }>(context, {
+  const stored = createSharedCache<StoredNotice>(context, {
     name: 'notifications.item',
     time: ({ time }) => time,
-    groups: ({ from, subject }) => [from, ...(subject === undefined ? [] : [subject])],
+    groups: (notice) => {
+      const circle = circleOfPost(notice)
+      return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : []].flat()
+    },
     limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
   })
   const markers = createSharedCache<number>(context, {
@@ -41,6 +46,7 @@ export function createNotifications(
     time: (time) => time,
     limits: () => ({ items: 1, bytes: Infinity }),
   })
+  const { isWanted, ...levels } = createLevels(context)
   const exclusive = createLocks()
   const listeners: Parameters<Notifications['onNotice']>[0][] = []
 
@@ -51,9 +57,19 @@ export function createNotifications(
     const count = await stored.count(account, { after })
     if (count === 0 || closed.size === 0) return count
     const { items } = await stored.list(account, { limit: count })
-    return items.filter(({ subject = '' }) => !closed.has(subject)).length
+    return items.filter((notice) => withoutPosts(notice, closed)).length
   }
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
+  async function unreadPosts(account: Did, circle: string): Promise<StoredNotice | undefined> {
+    const [latest] = (await stored.list(account, { group: postsGroup(circle), limit: 1 })).items
+    return latest && latest.time > (await readUntil(account)) ? latest : undefined
+  }
+  async function retractPost(account: Did, circle: string, post: string): Promise<void> {
+    for (const notice of (await stored.list(account, { group: postsGroup(circle), limit: RECENT_NOTICES })).items) {
+      const rest = postsIn(notice).some(({ subject }) => subject === post) && withoutPosts(notice, new Set([post]))
+      if (rest) await stored.put(account, idOf(rest), rest)
+    }
+  }
   const changedAt = new Map<Did, number>()
   function refresh(account: Did, topic: RefreshTopic): void {
     changedAt.set(account, clock.monotonic())
@@ -97,6 +113,7 @@ export function createNotifications(
 
   return {
     refresh,
+    ...levels,
     quietMs(account) {
       const at = changedAt.get(account)
       return at === undefined ? undefined : Math.floor(clock.monotonic() - at)
@@ -106,15 +123,24 @@ export function createNotifications(
     notify: (account, notice) =>
       exclusive(account, async () => {
         if (notice.from === account || (await senders.isHidden(account, notice.from))) return
-        if (await stored.get(account, idOf(notice))) return
+        if (!(await isWanted(account, notice)) || (await stored.get(account, idOf(notice)))) return
         // Starts fetching an unknown sender's profile, while their node is known to be online.
         await senders.person(account, notice.from)
         // Times strictly increase, so the read marker never covers a notification that the user has not seen.
         const time = Math.max(clock.now(), (await newest(account)) + 1, (await readUntil(account)) + 1)
-        await stored.put(account, idOf(notice), { ...notice, text: notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed(), time })
+        const circle = circleOfPost(notice)
+        const before = circle ? await unreadPosts(account, circle) : undefined
+        const text = notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed()
+        const added = { ...notice, text, time, ...(before && { earlier: earlierThan(notice, before) }) }
+        await stored.put(account, idOf(notice), added)
+        if (before) await stored.delete(account, idOf(before))
         refresh(account, 'notifications')
-        const isUnread = async () => (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
-        for (const listener of listeners) listener(account, notice, isUnread)
+        async function isUnread(): Promise<boolean> {
+          if (!(await isWanted(account, notice))) return false
+          if (circle) return (await unreadPosts(account, circle)) !== undefined
+          return (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
+        }
+        for (const listener of listeners) listener(account, added, isUnread)
       }),
     since: async (account, after) =>
       (await stored.list(account, { limit: RECENT_NOTICES })).items.filter(({ time }) => time > after),
@@ -122,7 +148,15 @@ export function createNotifications(
       await stored.delete(account, idOf(notice))
       refresh(account, 'notifications')
     },
-    async retractAll(account, subject) {
+    dismissPosts: (account, circle) =>
+      exclusive(account, async () => {
+        const notice = await unreadPosts(account, circle)
+        if (!notice) return
+        await stored.delete(account, idOf(notice))
+        refresh(account, 'notifications')
+      }),
+    async retractAll(account, subject, circle) {
+      if (circle) await exclusive(account, () => retractPost(account, circle, subject))
       await stored.deleteGroup(account, subject)
       refresh(account, 'notifications')
     },
@@ -133,7 +167,7 @@ export function createNotifications(
         const { items, next } = await filteredPage(
           paging,
           (page) => stored.list(account, page),
-          (notice) => (closed.has(notice.subject ?? '') ? undefined : notice),
+          (notice) => withoutPosts(notice, closed),
         )
         const until = await readUntil(account)
         const views = items.map(async (notice) => {
@@ -145,6 +179,8 @@ export function createNotifications(
             from: await senders.person(account, from),
             subject,
             reply,
+            circle: notice.circle,
+            posts: notice.earlier?.length ? notice.earlier.length + 1 : undefined,
             text,
             time,
             written: written && Math.min(written, time),

@@ -1,4 +1,4 @@
-import type { Notification, RefreshTopic } from '../../contract/api/social/notifications.ts'
+import type { Notification, NotificationLevel, RefreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 
@@ -7,27 +7,39 @@ export interface Notice {
   /** The actor id of the person who caused it. */
   from: string
   subject?: string | undefined
+  /** The circle of the post that it is about. */
+  circle?: Notification['circle']
   text?: string | undefined
   /** When the sender acted, by their clock. */
   written?: number | undefined
   /** Distinguishes notices with the same kind, sender and subject. Without it, repeats are dropped. */
   key?: string | undefined
 }
+export interface StoredNotice extends Notice {
+  time: number
+  /** The circle's other posts that were unread when this one came. */
+  earlier?: { subject: string; from: string }[]
+}
 export interface Senders {
   person(account: Did, id: string): Promise<Person>
   isHidden(account: Did, id: string): Promise<boolean>
 }
 export interface Notifications {
-  /** Stores a notification. Idempotent. Does nothing for the account's own actions, or a muted or blocked sender. */
+  /** Stores a notification. Idempotent. Does nothing for the account's own actions, a muted or blocked sender, or beyond a chosen level. */
   notify(account: Did, notice: Notice): Promise<void>
   /** The notices that arrived after `time`, newest first, among the latest 200. */
-  since(account: Did, time: number): Promise<(Notice & { time: number })[]>
+  since(account: Did, time: number): Promise<StoredNotice[]>
   /** Deletes the notification that `notify` stored for the same notice. */
   retract(account: Did, notice: Notice): Promise<void>
-  /** Deletes every notification about a subject, or from a person. */
-  retractAll(account: Did, subject: string): Promise<void>
-  /** Calls `listener` for each new notification. It must not throw. `isUnread` tells whether the user has still not seen it. */
-  onNotice(listener: (account: Did, notice: Notice, isUnread: () => Promise<boolean>) => void): void
+  /** Deletes every notification about a subject, or from a person. A circle's post needs its `circle`. */
+  retractAll(account: Did, subject: string, circle?: string): Promise<void>
+  /** Deletes the unread notification of a circle's posts, once the user has seen them. */
+  dismissPosts(account: Did, circle: string): Promise<void>
+  /** By the id of a circle or chat. The default is `all`. */
+  levels(account: Did): Promise<ReadonlyMap<string, NotificationLevel>>
+  setLevel(account: Did, group: string, level: NotificationLevel): Promise<void>
+  /** Calls `listener` for each new notification. It must not throw. `isUnread` tells whether the user still wants it and has not seen it. */
+  onNotice(listener: (account: Did, notice: StoredNotice, isUnread: () => Promise<boolean>) => void): void
   /** Tells open screens to reload a topic. Changes to records do this automatically. */
   refresh(account: Did, topic: RefreshTopic): void
   /** The time since the last commit or `refresh`. Undefined if there was none since the account opened. */

@@ -15,9 +15,12 @@ export const takesSummaries = announces('catch-up')
 export const joinsEarly = announces('early-join')
 /** Release 0.2.0 takes a message to its prekey only at the start of a chat or from the owner. */
 export const takesMemberPrekey = announces('member-first')
+/** Release 0.6.0 knows no pinned posts. */
+export const takesPins = announces('pins')
 
-/** By type: the queued messages that release 0.3.0 does not know. */
+/** By type: the queued messages that some releases do not know. */
 export const takesMessage: Partial<Record<string, Question>> = {
   'calls.missed': announces('missed-calls'),
+  'circle.pins': takesPins,
   'invites.granted': announces('invite-granted'),
 }

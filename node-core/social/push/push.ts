@@ -35,7 +35,14 @@ const ATTEMPTS = 4
 const RETRY_DELAYS = { first: 10_000, most: 300_000 }
 /** Every push has this size, so its length tells the push service nothing. */
 const PAYLOAD_BYTES = 2048
-const lifetimeSeconds: Record<PushKind, number> = { message: 86_400, reply: 86_400, call: 45 }
+const lifetimeSeconds: Record<PushKind, number> = { message: 86_400, reply: 86_400, mention: 86_400, share: 86_400, call: 45 }
+const screens: Record<PushKind, string> = {
+  message: 'messages',
+  call: 'messages',
+  reply: 'post',
+  mention: 'post',
+  share: 'circles',
+}
 
 const loadWebPush = () => import('web-push')
 const shorten = (text: string, length: number): string =>
@@ -79,11 +86,16 @@ export function createPush(
     })
   const listOf = async (account: Did) => (await subscriptions.list(account, { limit: MAX_SUBSCRIPTIONS })).items
 
-  async function payloadOf(account: Did, kind: PushKind, { from, subject, text }: Notice, { content, titles }: Subscription) {
-    const path = !subject ? '/messages' : `/${kind === 'reply' ? 'post' : 'messages'}/${encodeURIComponent(subject)}`
+  async function payloadOf(account: Did, kind: PushKind, notice: Notice, { content, titles }: Subscription) {
+    const { from } = notice
+    // One push stands for all of a circle's unread posts, so it shows none of them.
+    const circle = kind === 'share' ? notice.circle : undefined
+    const { subject, text } = circle ? { subject: circle.id, text: '' } : notice
+    const path = subject ? `/${screens[kind]}/${encodeURIComponent(subject)}` : '/messages'
+    const label = titles[kind] ?? 'VIVIM'
     const payload: PushPayload = {
-      title: shorten(content ? (await people.person(account, from)).name : titles[kind], 100),
-      body: content ? shorten(text || titles[kind], 200) : '',
+      title: shorten(content ? (circle ?? (await people.person(account, from))).name : label, 100),
+      body: content ? shorten(text || label, 200) : '',
       path: path.length < 200 ? path : '/notifications',
       tag: hash('sha256', `${kind} ${subject ?? from}`).slice(0, 16),
     }
@@ -139,7 +151,7 @@ export function createPush(
 
   notifications.onNotice((account, notice, isUnread) => {
     const { data: kind } = pushKind.safeParse(notice.kind)
-    if (!kind) return
+    if (!kind || (kind === 'share' && (!notice.circle || notice.earlier))) return
     tasks.run(String(count++), async () => {
       const all = context.accounts().some(({ did }) => did === account) ? await listOf(account) : []
       if (all.length === 0 || !mayPushFrom(account, notice.from) || !mayPush(account, kind)) return

@@ -144,6 +144,7 @@ export function createReconcile(
     noteAhead: ledger.noteAhead,
     record: ledger.record,
     find: ledger.find,
+    heads: async (account, scope, firstEpoch) => (await ledger.tree(account, scope)).all(firstEpoch),
     forgetScope: ledger.forgetScope,
     request: (account, peer) =>
       sending.run(`request ${account} ${peer}`, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),

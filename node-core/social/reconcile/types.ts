@@ -124,6 +124,8 @@ export interface Reconcile extends Recovery {
   /** Records the account's own new item as part of `batch`, because nobody else may have it to fetch from. */
   record(batch: RecordBatch, account: Did, item: Item): void
   find(account: Did, scope: string, id: string): Promise<Item | undefined>
+  /** The items and tombstones from an epoch on. */
+  heads(account: Did, scope: string, firstEpoch: number): Promise<Head[]>
   forgetScope(account: Did, scope: string): void
   /** Sends one account a summary, in the background. */
   request(account: Did, peer: Did): void

@@ -65,6 +65,18 @@ const simple = (verb: string, method: 'get' | 'accept' | 'leave' | 'rotate' | 'd
       withCircle(context, name, (node, circle, signal) => node.call(`circles.${method}`, { circle }, signal)),
   })
 
+const pinning = (verb: 'pin' | 'unpin'): Command =>
+  command({
+    name: `circle ${verb}`,
+    summary: `${verb}s a post in a circle that you own`,
+    words: 'CIRCLE POST',
+    least: 2,
+    options: {},
+    examples: [[`circle ${verb} Family POST`, '“vivim feed” shows the ids']],
+    run: ({ words: [name = '', id = ''], context }) =>
+      withCircle(context, name, (node, circle, signal) => node.call(`feed.${verb}`, { id, circle }, signal)),
+  })
+
 const roleOption = {
   role: {
     type: 'string',
@@ -147,6 +159,8 @@ export const circleCommands: readonly Command[] = [
         node.call('circles.edit', { circle, name: values.name, ...settingsOf(values) }, signal),
       ),
   }),
+  pinning('pin'),
+  pinning('unpin'),
   ...anonymousPostCommands,
   simple('rotate', 'rotate', 'replaces a circle’s key'),
   simple('leave', 'leave', 'leaves a circle or declines an invitation'),

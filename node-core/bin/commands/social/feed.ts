@@ -16,6 +16,7 @@ function postLines(item: FeedItem, text: string): string[] {
   return [
     `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : item.followersOnly ? 'followers' : audience}  ${formatDateTime(published)}`,
     ...(item.unread ? [item.unread.messages ? pluralize(item.unread.messages, 'new message') : 'new messages'] : []),
+    ...(item.pinned ? ['Pinned'] : []),
     ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
     ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
     ...indented(text),
@@ -171,8 +172,18 @@ const save = command({
     ),
 })
 
-const notificationLine = ({ read, time, kind, from, subject, text }: Notification): string =>
-  [read ? ' ' : '*', formatDateTime(time), kind, nameOf(from), oneLine(subject ?? ''), oneLine(text)].filter(Boolean).join('  ')
+const notificationLine = ({ read, time, kind, from, subject, text, circle, posts }: Notification): string =>
+  [
+    read ? ' ' : '*',
+    formatDateTime(time),
+    kind,
+    nameOf(from),
+    oneLine(subject ?? ''),
+    oneLine(text),
+    circle && `(${posts ? `${posts} posts ` : ''}in ${oneLine(circle.name)})`,
+  ]
+    .filter(Boolean)
+    .join('  ')
 
 const notifications = command({
   name: 'notifications',

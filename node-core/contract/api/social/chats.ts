@@ -71,6 +71,7 @@ const chat = z
     owner: did.nullable().describe('The account that manages a group.'),
     manages: z.boolean().describe('Whether you may rename the group and change its members.'),
     unread: count,
+    muted: z.boolean().optional(),
     last: chatMessage
       .omit({ shared: true, waiting: true, delivery: true, pendingChange: true })
       .nullable()
@@ -108,11 +109,20 @@ export const chats = defineMethods({
   'chats.unread': {
     ...read,
     http: 'GET /api/v1/chats/unread',
-    summary: 'Counts unread messages and open requests.',
+    summary: 'Counts the unread messages of chats that are not muted, and open requests.',
     reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({ messages: count, requests: count }),
     errors: [],
+  },
+  'chats.mute': {
+    ...write,
+    http: 'POST /api/v1/chats/{chat}/mute',
+    summary: 'Stops or resumes a chat’s notifications, on all your devices. Nobody is told.',
+    reads: 'nothing',
+    input: one.extend({ muted: z.boolean().default(true) }),
+    output: chat,
+    errors: ['not-found'],
   },
   'chats.messages': {
     ...read,

@@ -1,9 +1,11 @@
 /** Circles: invited groups that share an encryption key. */
+
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { actorId, person, who } from '../../social/person.ts'
 import { circleActions, circleId, circleRoles, circleVisibility } from '../../social/policy.ts'
 import { count, cursor, label, limitOf, nothing, pageOf, time } from '../fields.ts'
+import { notificationLevel } from './notifications.ts'
 
 export const DEFAULT_ROTATE_DAYS = 30
 
@@ -45,6 +47,7 @@ export type Circle = z.output<typeof circle>
 const circleDetail = circle
   .extend({
     members: z.array(z.object({ person, role: z.enum(circleRoles), state: z.enum(['invited', 'active']) })),
+    notifications: notificationLevel.optional(),
     openLinks: count.describe('Invite links that nobody has used yet.'),
     waiting: z
       .array(z.object({ action: z.enum(['invite', 'assign', 'remove']), person, by: person, role: assignableRole.optional() }))
@@ -102,6 +105,17 @@ export const circles = defineMethods({
     input: z.strictObject({ circle: circleId, ...optionalSettings }),
     output: circleDetail,
     errors: ['not-found', 'already-there', 'members-awaited'],
+  },
+  'circles.set-notifications': {
+    http: 'POST /api/v1/circles/{circle}/notifications',
+    summary: 'Chooses what a circle notifies you of, on all your devices. Nobody is told.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    reads: 'nothing',
+    input: z.strictObject({ circle: circleId, level: notificationLevel }),
+    output: circleDetail,
+    errors: ['not-found'],
   },
   'circles.delete': {
     http: 'DELETE /api/v1/circles/{circle}',

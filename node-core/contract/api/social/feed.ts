@@ -10,6 +10,7 @@ import { deliveryState } from './delivery.ts'
 export const MAX_REPLY_LENGTH = 5000
 
 export const MAX_KNOWN_CARDS = 100
+export const MAX_PINS = 10
 
 export const feedItem = post
   .omit({ key: true })
@@ -35,6 +36,7 @@ export const feedItem = post
     reshares: count,
     liked: z.boolean(),
     reshared: z.boolean(),
+    pinned: z.boolean().optional().describe('Whether its circle’s owner has pinned it.'),
     version: z.string().optional().describe('With `cards`: changes whenever this item does.'),
     saved: conversationId.nullable().describe('The copy in your library.'),
   })
@@ -84,6 +86,13 @@ const write = { ...read, capability: 'share', errors: ['not-found', 'profile-nee
 const above = z.int().describe('How many pixels above the window the unit starts.')
 const one = z.strictObject({ id: postId })
 const toggle = { ...write, input: one, output: feedItem } as const
+const pin = {
+  ...toggle,
+  reads: 'library',
+  input: one.extend({ circle: circleId.optional().describe('Defaults to the post’s.') }),
+} as const
+const ofCircle = { ...read, reads: 'library', input: z.strictObject({ circle: circleId }), errors: ['not-found'] } as const
+const counted = z.array(z.object({ name: z.string(), count }))
 
 export const feed = defineMethods({
   'feed.list': {
@@ -116,6 +125,46 @@ export const feed = defineMethods({
     }),
     errors: [],
   },
+  'feed.circle': {
+    ...ofCircle,
+    http: 'GET /api/v1/feed/circles/{circle}',
+    summary: 'Returns the cards of a circle’s pinned posts, and a new member’s progress.',
+    output: z.object({
+      pinned: z.array(feedItem),
+      arriving: z
+        .object({ held: count, total: count })
+        .nullable()
+        .describe('While earlier posts arrive. `total` is the owner’s count.'),
+    }),
+  },
+  'feed.library': {
+    ...ofCircle,
+    http: 'GET /api/v1/feed/circles/{circle}/library',
+    summary: 'Lists the cards of a circle’s conversations, and of its other posts that have a hashtag.',
+    input: ofCircle.input.extend({
+      tag: z.string().min(1).max(100).optional(),
+      person: actorId.optional(),
+      assistant: z.string().min(1).max(2000).optional().describe('A name from `feed.topics`.'),
+      posts: z.array(postId).min(1).max(200).optional().describe('Lists these posts of the circle instead, such as search hits.'),
+      order: z.enum(['newest', 'likes']).optional().describe('Defaults to the order of `posts`, or else `newest`.'),
+      cursor: cursor.optional(),
+      limit: limitOf(30),
+    }),
+    output: pageOf(feedItem),
+  },
+  'feed.topics': {
+    ...ofCircle,
+    http: 'GET /api/v1/feed/circles/{circle}/topics',
+    summary: 'Counts a circle’s library by hashtag, person and assistant: the 200 most frequent of each.',
+    output: z.object({ total: count, topics: counted, people: z.array(z.object({ person, count })), assistants: counted }),
+  },
+  'feed.pin': {
+    ...pin,
+    http: 'POST /api/v1/feed/{id}/pin',
+    summary: 'Pins a post in a circle that you own.',
+    errors: [...write.errors, 'too-large'],
+  },
+  'feed.unpin': { ...pin, http: 'DELETE /api/v1/feed/{id}/pin', summary: 'Unpins a post in a circle that you own.' },
   'feed.thread': {
     ...read,
     http: 'GET /api/v1/feed/{id}',
@@ -176,6 +225,10 @@ export const feed = defineMethods({
         .record(z.string(), count)
         .optional()
         .describe('Unread posts by circle, among the newest 100 private or own posts.'),
+      oldest: z
+        .record(z.string(), postId)
+        .optional()
+        .describe('By circle: its oldest unread post, unless older ones were not counted.'),
     }),
     errors: [],
   },

@@ -4,6 +4,10 @@ import { defineMethods } from '../../method.ts'
 import { person } from '../../social/person.ts'
 import { count, cursor, limitOf, pageOf, time } from '../fields.ts'
 
+export const MAX_NOTIFIED_POSTS = 100
+export const notificationLevel = z.enum(['all', 'replies', 'none']).describe('`replies`: only replies, mentions and quotes.')
+export type NotificationLevel = z.output<typeof notificationLevel>
+
 export const notification = z
   .object({
     id: z.string(),
@@ -18,6 +22,8 @@ export const notification = z
     subject: z.string().nullable().describe('The id of the post, circle, share or request concerned.'),
     reply: z.string().optional().describe('For a reply, or a mention in one: its id.'),
     text: z.string().describe('A short plain-text excerpt, or the name of the subject. May be empty.'),
+    circle: z.object({ id: z.string(), name: z.string() }).optional().describe('The circle of the post concerned.'),
+    posts: count.optional().describe('For several posts in a circle: how many, up to 100. The other fields describe the latest.'),
     time: time.describe('When it arrived.'),
     written: time.optional().describe('When the sender acted, if that is known. Never after `time`.'),
     read: z.boolean(),

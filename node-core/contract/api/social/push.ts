@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { nothing } from '../fields.ts'
 
-export const pushKind = z.enum(['message', 'call', 'reply'])
+export const pushKind = z.enum(['message', 'call', 'reply', 'mention', 'share'])
 export type PushKind = z.output<typeof pushKind>
 
 /** The decrypted body of a push. */
@@ -40,7 +40,8 @@ export const push = defineMethods({
   'push.subscribe': {
     ...method,
     http: 'POST /api/v1/push',
-    summary: 'Sends pushes about messages, calls and replies to the calling browser, for as long as it is signed in.',
+    summary:
+      'Sends pushes about messages, calls, replies, mentions and circles’ posts to the calling browser, for as long as it is signed in.',
     reads: 'nothing',
     input: z.strictObject({
       endpoint: z.url().max(2048),
@@ -51,7 +52,9 @@ export const push = defineMethods({
         .regex(/^[\w.:[\]-]{1,260}$/)
         .describe('The app’s host name, which push services require as a contact.'),
       content: z.boolean().default(false).describe('Whether pushes name the sender and show an excerpt.'),
-      titles: z.strictObject({ message: title, call: title, reply: title }).describe('What to show, in the user’s language.'),
+      titles: z
+        .strictObject({ message: title, call: title, reply: title, mention: title.optional(), share: title.optional() })
+        .describe('What to show, in the user’s language.'),
     }),
     output: nothing,
     errors: ['peer-unreachable'],

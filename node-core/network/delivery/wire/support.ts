@@ -13,6 +13,8 @@ export const supportedHere = [
   'invite-granted',
   /** Takes a queued note about a call that could not ring. */
   'missed-calls',
+  /** Keeps and compares a circle's pinned posts. */
+  'pins',
 ] as const
 export type Addition = (typeof supportedHere)[number]
 
