@@ -105,10 +105,11 @@ export const pagesOptions = <M extends Method>({ call }: Client, method: M, inpu
   })
 
 /** Reads a `{items, next}` list page by page. */
-export function usePages<M extends Method>(method: M, input: z.input<M['input']>) {
-  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useInfiniteQuery(
-    pagesOptions(useClient(), method, input),
-  )
+export function usePages<M extends Method>(method: M, input: z.input<M['input']>, { keepPrevious = false } = {}) {
+  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useInfiniteQuery({
+    ...pagesOptions(useClient(), method, input),
+    ...(keepPrevious && { placeholderData: keepPreviousData }),
+  })
   const items = useMemo(() => data?.pages.flatMap((page) => page.items), [data])
   return { items, error, refetch, more: hasNextPage ? () => void fetchNextPage() : undefined, loadingMore: isFetchingNextPage }
 }

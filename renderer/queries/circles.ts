@@ -1,6 +1,7 @@
 import { useEffect, useMemo } from 'react'
 import { type Circle, circles } from '../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../node-core/contract/api/social/feed.ts'
+import { useEntryState } from '../app/entry-state.ts'
 import { useProfile, useRead, useWrite } from './social.ts'
 
 /** The circles that the user is a member of. Undefined while they load. */
@@ -10,9 +11,14 @@ export function useJoinedCircles(): Circle[] | undefined {
   return useMemo(() => (profile === null ? [] : data?.items.filter(({ state }) => state === 'active')), [profile, data])
 }
 
-/** Marks a circle's posts as seen while they are shown, including those that arrive meanwhile. A hidden tab shows nothing. */
-export function useMarkSeen(circle: string, isShown: boolean): void {
-  const { data } = useRead(feed['feed.unread'], {})
+/**
+ * Marks a circle's posts as seen while they are shown, including those that arrive meanwhile. A hidden tab shows nothing.
+ * Returns the oldest post that was unread when this visit began.
+ */
+export function useMarkSeen(circle: string, isShown: boolean): string | undefined {
+  const { data, isFetching } = useRead(feed['feed.unread'], {})
+  const [visit, begin] = useEntryState<{ oldest: string | undefined } | undefined>('unread', undefined)
+  if (!visit && data && (!isFetching || data.circles?.[circle])) begin({ oldest: data.oldest?.[circle] })
   const { mutate } = useWrite(feed['feed.mark-seen'])
   const unread = isShown && data?.circles?.[circle]
   useEffect(() => {
@@ -24,4 +30,5 @@ export function useMarkSeen(circle: string, isShown: boolean): void {
     document.addEventListener('visibilitychange', mark)
     return () => document.removeEventListener('visibilitychange', mark)
   }, [circle, unread, mutate])
+  return visit?.oldest
 }

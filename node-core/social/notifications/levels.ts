@@ -8,9 +8,7 @@ import type { Notice, Notifications } from './types.ts'
 const chosenLevels = defineCollection({ name: 'notifications.level', schema: notificationLevel })
 const addressedKinds: readonly Notice['kind'][] = ['reply', 'mention', 'quote']
 
-export function createLevels({
-  records,
-}: ContextWith<'records'>): Pick<Notifications, 'levels' | 'setLevel'> & {
+export function createLevels({ records }: ContextWith<'records'>): Pick<Notifications, 'levels' | 'setLevel'> & {
   isWanted(account: Did, notice: Notice): Promise<boolean>
 } {
   const levels: Notifications['levels'] = (account) =>

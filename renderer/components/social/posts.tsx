@@ -1,6 +1,6 @@
 /** An endless list of posts. Pages far from the viewport are only a height, so memory stays level. */
 import { ArrowUp } from 'lucide-react'
-import { type ReactNode, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { Fragment, type ReactNode, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { useNow } from '../../app/clock.tsx'
 import { entryKey } from '../../app/entry-state.ts'
@@ -37,9 +37,13 @@ interface Props {
   empty: ReactNode
   /** Shown first, and left out of the pages. */
   news?: readonly FeedItem[]
+  /** A line below this post marks where the user stopped. */
+  oldestUnread?: string | undefined
+  /** Earlier posts are arriving. Pages keep their posts, so the list starts again afterwards. */
+  isFilling?: boolean
 }
 
-export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
+export function Posts({ filter: given, empty, news: allNews = [], oldestUnread, isFilling }: Props) {
   const text = useText()
   const name = JSON.stringify(given)
   const [before] = useState(() => visits.get(visitKey(name)))
@@ -86,6 +90,11 @@ export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
   useEffect(() => {
     if (showAtOnce) restart(tag)
   }, [showAtOnce, restart, tag])
+  const wasFilling = useRef(isFilling)
+  useEffect(() => {
+    if (wasFilling.current && !isFilling) restart(tag)
+    wasFilling.current = isFilling
+  }, [isFilling, restart, tag])
   const extend = useCallback((last: FeedPage) => {
     setVisit((now) => (last.next && now.pages.at(-1) === last ? { ...now, pages: [...now.pages, { cursor: last.next }] } : now))
   }, [])
@@ -137,6 +146,7 @@ export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
               page={page}
               extend={extend}
               isNews={isNews}
+              oldestUnread={oldestUnread}
               onTag={restart}
             />
           ))}
@@ -151,6 +161,7 @@ interface PageProps {
   extend(last: FeedPage): void
   isNews(post: FeedItem): boolean
   onTag(tag: string): void
+  oldestUnread: string | undefined
 }
 
 function Page(props: PageProps) {
@@ -178,7 +189,8 @@ function Page(props: PageProps) {
   return <div ref={box}>{near ? <PagePosts {...props} /> : <div style={{ blockSize: page.height ?? 1 }} />}</div>
 }
 
-function PagePosts({ filter, visit, page, extend, isNews, onTag }: PageProps) {
+function PagePosts({ filter, visit, page, extend, isNews, onTag, oldestUnread }: PageProps) {
+  const text = useText()
   // The offline cache can outlive a post.
   const now = useNow(60_000)
   const { data, error, refetch } = useFeedPage(filter, visit, page)
@@ -187,7 +199,16 @@ function PagePosts({ filter, visit, page, extend, isNews, onTag }: PageProps) {
   }, [data, extend, page])
   if (data)
     return data.items.map(
-      (post) => (post.expires ?? now) >= now && !isNews(post) && <PostCard key={post.id} post={post} onTag={onTag} />,
+      (post) =>
+        (post.expires ?? now) >= now &&
+        !isNews(post) && (
+          <Fragment key={post.id}>
+            <PostCard post={post} onTag={onTag} />
+            {post.id === oldestUnread && (page.next || post !== data.items.at(-1)) && (
+              <h2 className={css.section}>{text('circles.stopped')}</h2>
+            )}
+          </Fragment>
+        ),
     )
   return <div style={{ minBlockSize: page.height }}>{error ? <ErrorNotice error={error} again={refetch} /> : <Loading />}</div>
 }

@@ -5,6 +5,7 @@ import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
 import chat from './chat.json' with { type: 'json' }
+import circles from './circles.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import connect from './connect.json' with { type: 'json' }
@@ -57,6 +58,7 @@ export default {
   ...app,
   ...capture,
   ...chat,
+  ...circles,
   ...commands,
   ...computer,
   ...connect,

@@ -77,7 +77,7 @@ export function createSocialReads(
   add(chats['chats.get'], ({ chat }) => findChat(({ id }) => id === chat))
   add(chats['chats.open'], ({ who }) => findChat(({ kind, members }) => kind === 'direct' && members[0]?.id === who))
   add(chats['chats.unread'], async () => ({
-    messages: (await chatsOf()).reduce((sum, { unread }) => sum + unread, 0),
+    messages: (await chatsOf()).reduce((sum, { unread, muted }) => sum + (muted ? 0 : unread), 0),
     requests: (await chatsOf(true)).length,
   }))
 

@@ -1,4 +1,4 @@
-import { MessageCircle, SquarePen } from 'lucide-react'
+import { BellOff, MessageCircle, SquarePen } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
 import { createPortal } from 'react-dom'
 import { useIntl } from 'react-intl'
@@ -142,6 +142,7 @@ function ChatRow({ chat, current, large }: { chat: Chat; current: boolean; large
       }
       aside={
         <>
+          {chat.muted && <BellOff size={12} role="img" aria-label={text('circles.chat.muted')} />}
           {last && formatWhen(last.time, now, intl)} <Count unread={unread} />
         </>
       }

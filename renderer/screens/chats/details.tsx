@@ -47,6 +47,10 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
         <Button kind="primary" onClick={close}>
           {text('app.done')}
         </Button>
+        <ActionButton
+          label={text(chat.muted ? 'circles.chat.unmute' : 'circles.chat.mute')}
+          action={(call) => call(chats['chats.mute'], { chat: id, muted: !chat.muted })}
+        />
         {kind === 'group' && state === 'active' && (
           <ActionButton
             label={text('chat.leave')}

@@ -2,26 +2,24 @@ import { useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { assignableRole, circles, DEFAULT_ROTATE_DAYS } from '../../../node-core/contract/api/social/circles.ts'
+import { notificationLevel } from '../../../node-core/contract/api/social/notifications.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { circleVisibility, outranks } from '../../../node-core/contract/social/policy.ts'
+import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
-import { Empty } from '../../components/empty.tsx'
 import { More, Rare } from '../../components/more.tsx'
 import { ErrorNotice, ErrorSubject, Notice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Field, Form, Pending, Select, Tabs, TextArea } from '../../components/social/controls.tsx'
 import { Avatar, Monogram, PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
-import { Posts } from '../../components/social/posts.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
-import { useMarkSeen } from '../../queries/circles.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
-import { AnonymousPosts } from './anonymous-posts.tsx'
-import { CircleSearch } from './circle-search.tsx'
+import { CirclePosts } from './circle-posts.tsx'
 import { EarlierPosts } from './earlier-posts.tsx'
 
 const MAX_FACES = 5
@@ -35,7 +33,7 @@ export default function CircleScreen({ id: circle }: { id: string }) {
     <ErrorSubject value="circle">
       <SocialPage back={<BackLink to="/circles" name={text('social.nav.circles')} />}>
         {isShown ? (
-          <CirclePage key={String(opensMembers)} circle={data} opensMembers={opensMembers} />
+          <CirclePage key={circle + opensMembers} circle={data} opensMembers={opensMembers} />
         ) : (
           <Pending error={error} />
         )}
@@ -48,8 +46,10 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
   const text = useText()
   const [, navigate] = useLocation()
   const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
-  const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 && !opensMembers ? 'posts' : 'members')
-  useMarkSeen(id, tab === 'posts')
+  const [tab, setTab] = useEntryState<'posts' | 'library' | 'members' | 'settings'>(
+    `tab ${opensMembers}`,
+    members.length > 1 && !opensMembers ? 'posts' : 'members',
+  )
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
     <>
@@ -81,19 +81,12 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
         choose={setTab}
         tabs={[
           ['posts', text('places.posts')],
+          ['library', text('circles.library')],
           ['members', text('places.circle.members'), memberCount],
           ['settings', text('app.settings')],
         ]}
       />
-      {tab === 'posts' && (
-        <CircleSearch circle={id}>
-          <AnonymousPosts circle={circle} />
-          <Posts
-            filter={{ circle: id }}
-            empty={<Empty title={text('social.feed.empty')}>{text('places.circle.no-posts')}</Empty>}
-          />
-        </CircleSearch>
-      )}
+      {(tab === 'posts' || tab === 'library') && <CirclePosts circle={circle} asLibrary={tab === 'library'} />}
       {tab === 'members' && (
         <>
           {can.includes('invite') && <InviteMember circle={circle} />}
@@ -108,6 +101,7 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
       )}
       {tab === 'settings' && (
         <>
+          <NotificationChoice circle={circle} />
           {can.includes('edit') && <CircleSettings circle={circle} />}
           <div>
             <ActionButton
@@ -204,6 +198,24 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
       ))}
       {error && <ErrorNotice error={error} />}
     </More>
+  )
+}
+
+function NotificationChoice({ circle: { id: circle, notifications } }: { circle: CircleDetail }) {
+  const text = useText()
+  const { mutate, error } = useAction()
+  return (
+    <>
+      <Select
+        label={text('circles.level')}
+        value={notifications}
+        options={notificationLevel.options.map((one) => [one, text(`circles.level.${one}`)])}
+        onChange={({ target: { value } }) =>
+          mutate((call) => call(circles['circles.set-notifications'], { circle, level: notificationLevel.parse(value) }))
+        }
+      />
+      {error && <ErrorNotice error={error} />}
+    </>
   )
 }
 

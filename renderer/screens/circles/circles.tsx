@@ -8,7 +8,7 @@ import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Count } from '../../components/row.tsx'
-import { ActionButton, Field, Form, PagedList } from '../../components/social/controls.tsx'
+import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
 import { Monogram } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
@@ -58,13 +58,22 @@ export default function CirclesScreen() {
             <Form
               submit={text('social.circle.create')}
               action={async (call, field) => {
-                const { id } = await call(circles['circles.create'], { name: field('name'), description: field('description') })
+                const { id } = await call(circles['circles.create'], {
+                  name: field('name'),
+                  description: field('description'),
+                  history: field('history') === 'yes',
+                })
                 setCreating(false)
                 navigate(`/circles/${id}`)
               }}
             >
               <Field label={text('social.circle.name')} name="name" required maxLength={200} data-autofocus />
               <Field label={text('social.circle.description')} name="description" maxLength={1000} />
+              <div role="radiogroup" aria-label={text('circles.history')}>
+                <p>{text('circles.history')}</p>
+                <Checkbox type="radio" name="history" value="yes" label={text('circles.history.yes')} />
+                <Checkbox type="radio" name="history" value="no" label={text('circles.history.no')} defaultChecked />
+              </div>
             </Form>
           </Modal>
         )}

@@ -1,4 +1,5 @@
-import type { Notification } from '../../../node-core/contract/api/social/notifications.ts'
+import { MAX_NOTIFIED_POSTS, type Notification } from '../../../node-core/contract/api/social/notifications.ts'
+import type { useText } from '../../app/language/language.tsx'
 
 export const groupedKinds = ['like', 'reshare', 'follow', 'circle-joined'] as const
 const DAY_MS = 86_400_000
@@ -20,7 +21,14 @@ export function groupNotices(notices: readonly Notification[]): NoticeGroup[] {
   return groups
 }
 
-export function pathOf({ kind, subject, from, reply }: Notification): string {
+export function wordsOf({ kind, from: { name }, circle, posts: count }: Notification, text: ReturnType<typeof useText>): string {
+  if (kind !== 'share' || !circle) return text(`social.notice.${kind}`, { name })
+  if (!count) return text('circles.notice.one', { name, circle: circle.name })
+  return text(count < MAX_NOTIFIED_POSTS ? 'circles.notice.several' : 'circles.notice.many', { count, circle: circle.name })
+}
+
+export function pathOf({ kind, subject, from, reply, circle, posts }: Notification): string {
+  if (circle && posts) return `/circles/${circle.id}`
   if (kind === 'circle-joined' && subject) return `/circles/${subject}`
   if (kind.startsWith('circle')) return '/circles'
   if (kind.endsWith('request')) return '/notifications'

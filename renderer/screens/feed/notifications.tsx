@@ -17,7 +17,7 @@ import { Avatar, profilePath } from '../../components/social/person.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { useAction, usePages, useRead } from '../../queries/social.ts'
 import { Consent } from './consent.tsx'
-import { groupedKinds, groupNotices, type NoticeGroup, pathOf } from './notice-groups.ts'
+import { groupedKinds, groupNotices, type NoticeGroup, pathOf, wordsOf } from './notice-groups.ts'
 import css from './notifications.module.css'
 
 /** By the first word of the kind. */
@@ -132,9 +132,7 @@ function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread
   const text = useText()
   const { kind, from, subject } = first
   const grouped = groupedKinds.find((one) => one === kind && rest.length > 0)
-  const words = grouped
-    ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length })
-    : text(`social.notice.${kind}`, { name: from.name })
+  const words = grouped ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length }) : wordsOf(first, text)
   return (
     <Row about={first} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
       {kind === 'follow' &&

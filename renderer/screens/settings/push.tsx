@@ -43,7 +43,13 @@ function PushForm() {
         await (await browserSubscription())?.unsubscribe()
         return
       }
-      const titles = { message: text('push.message'), call: text('push.call'), reply: text('push.reply') }
+      const titles = {
+        message: text('push.message'),
+        call: text('push.call'),
+        reply: text('push.reply'),
+        mention: text('circles.push.mention'),
+        share: text('circles.push.share'),
+      }
       const subscription = await subscribeBrowser(publicKey)
       await call(push['push.subscribe'], { ...subscription, titles, host: location.host, content: mode === 'content' })
     },

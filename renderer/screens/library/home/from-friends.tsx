@@ -7,7 +7,7 @@ import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import { Row, RowLine } from '../../../components/row.tsx'
 import { Avatar } from '../../../components/social/person.tsx'
 import { useProfile, useRead } from '../../../queries/social.ts'
-import { pathOf } from '../../feed/notice-groups.ts'
+import { pathOf, wordsOf } from '../../feed/notice-groups.ts'
 import { Section } from './section.tsx'
 
 /** These have something to read. */
@@ -33,7 +33,7 @@ export default function FromFriends() {
           name={one.text ? withChips(plainText(one.text, text('places.formula'))) : one.from.name}
           aside={<TimeAgo time={one.written ?? one.time} />}
         >
-          <RowLine>{text(`social.notice.${one.kind}`, { name: one.from.name })}</RowLine>
+          <RowLine>{wordsOf(one, text)}</RowLine>
         </Row>
       ))}
     </Section>

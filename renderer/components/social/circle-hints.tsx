@@ -1,0 +1,50 @@
+/** For each circle that a share goes to: its topics, and whether later members can read the share. */
+import type { Circle } from '../../../node-core/contract/api/social/circles.ts'
+import { feed } from '../../../node-core/contract/api/social/feed.ts'
+import { foldTag, hashtagsIn } from '../../../node-core/contract/social/post-text.ts'
+import { useText } from '../../app/language/language.tsx'
+import { useJoinedCircles } from '../../queries/circles.ts'
+import { useRead } from '../../queries/social.ts'
+import post from './post.module.css'
+import css from './social.module.css'
+
+const MAX_SUGGESTIONS = 6
+const lastTag = /(?<=^|\s)#[\p{L}\p{M}\p{N}_]*$/u
+
+interface CommentProps {
+  comment: string | undefined
+  change(changes: { comment: string }): void
+}
+
+export function CircleHints({ circles, ...props }: CommentProps & { circles: readonly string[] | undefined }) {
+  return useJoinedCircles()?.map((circle) => circles?.includes(circle.id) && <Hints key={circle.id} circle={circle} {...props} />)
+}
+
+function Hints({ circle: { id, name, history }, comment = '', change }: CommentProps & { circle: Circle }) {
+  const text = useText()
+  const { topics = [] } = useRead(feed['feed.topics'], { circle: id }).data ?? {}
+  const typed = foldTag(lastTag.exec(comment)?.[0] ?? '')
+  const used = hashtagsIn(comment)
+  const offered = topics.map((topic) => topic.name).filter((tag) => tag.startsWith(typed) && !used.includes(tag))
+  const add = (tag: string): void => change({ comment: `${comment.replace(lastTag, '').replace(/\S$/u, '$& ')}#${tag} ` })
+  return (
+    <div className={css.soft}>
+      <p>
+        {text(offered.length > 0 ? 'circles.topics' : 'circles.topics.none')}
+        {offered.slice(0, MAX_SUGGESTIONS).map((tag) => (
+          <button
+            key={tag}
+            type="button"
+            className={post.tag}
+            dir="auto"
+            onMouseDown={(event) => event.preventDefault()}
+            onClick={() => add(tag)}
+          >
+            #{tag}
+          </button>
+        ))}
+      </p>
+      <p>{text(history ? 'circles.share.history' : 'circles.share.no-history', { name })}</p>
+    </div>
+  )
+}

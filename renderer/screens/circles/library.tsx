@@ -1,0 +1,135 @@
+/** A circle's conversations, by topic, person and assistant. The filters and the order also apply to a search. */
+import type { ReactNode } from 'react'
+import { NEAREST_AFTER_EXACT } from '../../../node-core/contract/api/library/search.ts'
+import { feed } from '../../../node-core/contract/api/social/feed.ts'
+import type { Input } from '../../../node-core/contract/method.ts'
+import { useEntryState } from '../../app/entry-state.ts'
+import { useText } from '../../app/language/language.tsx'
+import { Button } from '../../components/button.tsx'
+import fields from '../../components/forms/fields.module.css'
+import { useThrottled } from '../../components/hooks/use-throttled.ts'
+import { Pending, Select } from '../../components/social/controls.tsx'
+import social from '../../components/social/social.module.css'
+import { type Hit, maxQueryLength, useHits } from '../../queries/library/search.ts'
+import { usePages, useRead } from '../../queries/social.ts'
+import css from './library.module.css'
+import { LibraryRow } from './library-row.tsx'
+
+type Query = Omit<Input<(typeof feed)['feed.library']>, 'limit'>
+type Option = readonly [value: string, name: string]
+
+/** A search that is filtered or sorted needs more than its best hits. */
+const hitLimits = { plain: 30, refined: 200 }
+
+export function CircleLibrary({ circle, empty }: { circle: string; empty: ReactNode }) {
+  const text = useText()
+  const [words, setWords] = useEntryState('library words', '')
+  const [chosen, choose] = useEntryState<Omit<Query, 'circle'>>('library filters', {})
+  const q = useThrottled(words, 200).trim()
+  const { total, topics = [], people = [], assistants = [] } = useRead(feed['feed.topics'], { circle }).data ?? {}
+  const select = (field: 'tag' | 'person' | 'assistant' | 'order', first: string, options: Option[]) => (
+    <Select
+      label=""
+      aria-label={text(`circles.by.${field}`)}
+      value={chosen[field] ?? ''}
+      options={[['', first], ...options]}
+      onChange={({ target }) => choose({ ...chosen, [field]: target.value || undefined })}
+    />
+  )
+  if (total === 0) return empty
+  const query = { ...chosen, circle }
+  const newest: Option[] = q ? [['newest', text('circles.order.newest')]] : []
+  return (
+    <>
+      <div className={css.filters}>
+        <input
+          type="search"
+          className={fields.field}
+          dir="auto"
+          aria-label={text('updates.search')}
+          placeholder={text('updates.search')}
+          maxLength={maxQueryLength}
+          value={words}
+          onChange={({ target }) => setWords(target.value)}
+        />
+        {select(
+          'tag',
+          text('circles.all.tag'),
+          topics.map(({ name, count }) => [name, `#${name} (${count})`]),
+        )}
+        {select(
+          'person',
+          text('circles.all.person'),
+          people.map(({ person, count }) => [person.id, `${person.name} (${count})`]),
+        )}
+        {select(
+          'assistant',
+          text('circles.all.assistant'),
+          assistants.map(({ name, count }) => [name, `${name} (${count})`]),
+        )}
+        {select('order', text(q ? 'circles.order.rank' : 'circles.order.newest'), [
+          ...newest,
+          ['likes', text('circles.order.likes')],
+        ])}
+      </div>
+      {q ? (
+        <Found q={q} query={query} limit={hitLimits[Object.values(chosen).some(Boolean) ? 'refined' : 'plain']} />
+      ) : (
+        <Rows query={query} />
+      )}
+    </>
+  )
+}
+
+function Found({ q, query, limit }: { q: string; query: Query; limit: number }) {
+  const text = useText()
+  const { data, error, hasNextPage, fetchNextPage } = useHits({ q, in: 'posts', circle: [query.circle], nearest: true }, limit)
+  if (!data?.pages.length) return <Pending error={error} />
+  const hits = data.pages.flatMap(({ items }) => items).slice(0, hitLimits.refined)
+  const bestOfEach = hits.filter((hit) => hit === hits.find(({ social }) => social?.post === hit.social?.post))
+  const { exact, nearest } = Object.groupBy(bestOfEach, (hit) => (hit.nearest ? 'nearest' : 'exact'))
+  return (
+    <>
+      {exact ? (
+        <Rows query={query} hits={exact} />
+      ) : (
+        <p className={social.soft} role="status">
+          {nearest ? text('updates.search.nearest') : text('updates.search.count', { count: 0 })}
+        </p>
+      )}
+      {exact && nearest && <h2 className={social.soft}>{text('search.nearest.heading')}</h2>}
+      {/* Sorting all of them by likes would put popular posts first that share only a word with the question. */}
+      {nearest && <Rows query={query} hits={nearest.slice(0, NEAREST_AFTER_EXACT)} />}
+      {hasNextPage &&
+        !nearest &&
+        (hits.length < hitLimits.refined ? (
+          <Button onClick={() => void fetchNextPage()}>{text('social.more')}</Button>
+        ) : (
+          <p className={social.soft}>{text('circles.search.limit', { count: hits.length })}</p>
+        ))}
+    </>
+  )
+}
+
+function Rows({ query, hits }: { query: Query; hits?: Hit[] }) {
+  const text = useText()
+  const found = hits && { posts: hits.flatMap((hit) => hit.social?.post ?? []), limit: hits.length }
+  const { items, error, more } = usePages(feed['feed.library'], { ...query, ...found }, { keepPrevious: true })
+  if (!items) return <Pending error={error} />
+  if (items.length === 0 && !more)
+    return (
+      <p className={social.soft} role="status">
+        {text('circles.library.none')}
+      </p>
+    )
+  return (
+    <>
+      <div className={css.rows}>
+        {items.map((post) => (
+          <LibraryRow key={post.id} post={post} hit={hits?.find((hit) => hit.social?.post === post.id)} />
+        ))}
+      </div>
+      {more && <Button onClick={more}>{text('social.more')}</Button>}
+    </>
+  )
+}
