@@ -22,6 +22,7 @@ import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { Modal } from '../overlays/modal.tsx'
 import { useToast } from '../overlays/toasts.tsx'
+import { CircleHints } from './circle-hints.tsx'
 import { ContentOptions, includesOtherParts } from './content-options.tsx'
 import { Checkbox, Field, Fold, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
@@ -218,6 +219,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
         value={source.comment ?? ''}
         onChange={({ target }) => change({ comment: target.value })}
       />
+      <CircleHints circles={policy.circles} comment={source.comment} change={change} />
       {!initial.items?.length && (
         <>
           <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />
