@@ -60,6 +60,7 @@ function Attributed({ post, children }: { post: FeedItem; children?: ReactNode }
       </span>
       <Link href={`/post/${id}`} className={css.time}>
         <TimeAgo time={post.published} />
+        {post.pinned && ` · ${text('circles.pinned')}`}
         {post.updated && ` · ${text('social.edited')}`}
       </Link>
     </>

@@ -1,13 +1,15 @@
-import { Bell, BellOff, Flag, Link2, SquarePen, Undo2, Volume2, VolumeX } from 'lucide-react'
+import { Bell, BellOff, Flag, Link2, Pin, PinOff, SquarePen, Undo2, Volume2, VolumeX } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
-import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
+import { type FeedItem, feed, MAX_PINS } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
+import { useJoinedCircles } from '../../queries/circles.ts'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
 import { useStatus } from '../../queries/status.ts'
 import { copyText } from '../copy-text.ts'
@@ -34,6 +36,7 @@ export function PostMenu({ post }: { post: FeedItem }) {
   const isMuted = useRead(feed['feed.thread'], { id, stored: true }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
   const nodeAddress = useStatus().data?.address
+  const mayPin = useJoinedCircles()?.find((circle) => circle.id === post.circle?.id)?.role === 'owner'
   const { mutate } = useAction()
   const close = (): void => setDialog(undefined)
   const run = (action: Action, done?: string) => (): void =>
@@ -58,6 +61,15 @@ export function PostMenu({ post }: { post: FeedItem }) {
     const done = await copyText(isLocal ? `${here ?? 'vivim:/'}${link}` : link)
     toast({ words: text(!done ? 'app.copy.refused' : isLocal ? 'team.link.copied' : 'posts.link.copied') })
   }
+  const pin: Action = async (call) => {
+    try {
+      await call(feed[post.pinned ? 'feed.unpin' : 'feed.pin'], { id })
+      toast({ words: text(post.pinned ? 'app.done' : 'circles.pinned') })
+    } catch (error) {
+      if (!isVivimError(error, 'too-large')) throw error
+      toast({ words: text('circles.pin.full', { count: MAX_PINS }) })
+    }
+  }
   const revoke: Action = async (call) => {
     close()
     await call(shares['shares.revoke'], { share: id })
@@ -74,6 +86,8 @@ export function PostMenu({ post }: { post: FeedItem }) {
           icon: SquarePen,
           act: run(async (call) => setEdited(await call(shares['shares.get'], { share: id }))),
         },
+      mayAct &&
+        mayPin && { name: text(post.pinned ? 'circles.unpin' : 'circles.pin'), icon: post.pinned ? PinOff : Pin, act: run(pin) },
     ],
     [
       mayAct && {
