@@ -1,9 +1,11 @@
 /** Wires up notes and their live editing. */
+
 import type { ScopeOf } from '../contract/scope.ts'
 import { noteHandlers } from '../library/notes/handlers.ts'
 import { noteChannel } from '../library/notes/live-channel.ts'
 import { createLiveNotes } from '../library/notes/live-notes.ts'
 import { replicatedNotes } from '../library/notes/replicated-notes.ts'
+import { pausableChannel, pausableReplication } from '../operations/damage/guard.ts'
 import type { Devices } from './devices.ts'
 import type { LibraryFeature } from './library.ts'
 import type { StoreWith } from './storage/store.ts'
@@ -11,14 +13,14 @@ import type { Sync } from './sync.ts'
 
 interface NotesDeps {
   scopeOf: ScopeOf
-  library: Pick<LibraryFeature, 'library'>
+  library: Pick<LibraryFeature, 'library' | 'damage'>
   sync: Pick<Sync, 'addChannel'>
   devices: Pick<Devices, 'sessions'>
 }
 
 export function createNotes(
   store: StoreWith<'accountOf' | 'after' | 'append' | 'failed' | 'generation' | 'keysOf' | 'onCommit' | 'random' | 'reader'>,
-  { library: { library }, sync, devices: { sessions }, scopeOf }: NotesDeps,
+  { library: { library, damage }, sync, devices: { sessions }, scopeOf }: NotesDeps,
 ) {
   const { reader, keysOf, accountOf, append, random, after, generation } = store
   const live = createLiveNotes({
@@ -32,10 +34,10 @@ export function createNotes(
     onError: store.failed('writing a note'),
   })
   store.onCommit((account) => live.touched(account))
-  sync.addChannel(replicatedNotes(live, after))
+  sync.addChannel(pausableReplication(replicatedNotes(live, after), damage.isPaused))
   return {
     handlers: { ...noteHandlers({ library, accountOf, append, random, generation }), ...live.handlers },
-    channels: [noteChannel(live, scopeOf)],
+    channels: [pausableChannel(noteChannel(live, scopeOf), accountOf, damage.isPaused)],
     flush: () => live.settle(),
     stop: () => live.close(),
   }

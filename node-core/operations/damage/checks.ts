@@ -2,16 +2,18 @@
  * Checks an account's data: about once a month, before a backup or an export, and when a read meets damage. A check lists what is
  * lost, and rebuilds what can be derived.
  */
+
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith } from '../../base/feature.ts'
 import { knownBlobs } from '../../base/files/index.ts'
 import type { CheckOptions, Writer } from '../../base/writer.ts'
 import type { DamageList } from '../../contract/api/damage.ts'
+import { backoff } from '../../contract/backoff.ts'
 import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, throwIfCancelled } from '../../contract/errors.ts'
 import type { BlobId } from '../../contract/ids.ts'
 import { type AccountRef, isReplaced } from '../../library/conversations/index.ts'
-import { allDamage, isDamage, lastCheck, openDamage, settlements } from '../../log/damage/rows.ts'
+import { allDamage, isDamage, isPaused, lastCheck, openDamage, settlements } from '../../log/damage/rows.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { describeDamage } from './describe.ts'
 import { checkFile, type FileCheckDeps } from './files-check.ts'
@@ -29,8 +31,8 @@ interface ChecksDeps extends FileCheckDeps {
 export type DamageChecks = ReturnType<typeof createDamageChecks>
 
 const CHECK_EVERY = 30 * DAY
-/** An error that a check does not explain would otherwise start one at every call. */
-const AFTER_FINDING_NOTHING = HOUR
+/** An error that a check does not explain would otherwise start one at every call. The wait doubles while that error repeats. */
+const AFTER_FINDING_NOTHING = { first: 5000, most: HOUR }
 /** Their keys are not encrypted, so a flipped bit in one hides a Private rule or swaps two conversations without any error. */
 const ACCESS_TABLES = ['record', 'conversation', 'facet', 'contribution']
 const MAX_LISTED = 1000
@@ -46,12 +48,18 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
   const tasks = context.scheduler.scope('checking stored data')
   /** The open damage of each account that has any, as `settle` last saw it. */
   const seen = new Map<number, { account: AccountRef; keys: string }>()
-  const recoveries = new Map<number, { result: Promise<boolean>; until: number }>()
+  const recoveries = new Map<number, { result: Promise<boolean>; until: number; attempt: number }>()
+  const paused = new Set<number>()
   const listeners = [deps.forget]
   let keysTrustedUntil = -Infinity
 
   const keysOfDamage = async (account: number): Promise<string[]> =>
     (await openDamage(reader, account)).map(({ kind, place, name }) => `${account}/${kind}/${place}/${name}`)
+
+  async function readPause(account: number): Promise<void> {
+    if (await isPaused(reader, account)) paused.add(account)
+    else paused.delete(account)
+  }
 
   /** Returns what SQLite's own check found. Errors: `storage-corrupt` if only a restore helps, `storage-full`. */
   async function checkPages(): Promise<string[]> {
@@ -73,8 +81,10 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
   /** Acts on a change to the list of damage. Returns whether it rebuilt the projections. */
   async function settle(account: AccountRef): Promise<boolean> {
     const { id } = account
+    await readPause(id)
     const isRebuilt = await writer.planRebuild(id)
     await deps.remake(id)
+    await readPause(id)
     for (const row of await allDamage(reader, id)) {
       if (row.kind !== 'chunk' || row.settled === settlements.replaced) continue
       if (!(await isReplaced(reader, id, keysOf(id), row).catch(ignoreErrors('seal-broken')))) continue
@@ -94,6 +104,8 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
   const settleSoon = (account: AccountRef): void => tasks.soon(`settling ${account.id}`, 1000, () => settle(account))
 
   async function inspect(account: AccountRef, options: CheckOptions): Promise<boolean> {
+    await readPause(account.id)
+    throwIfCancelled(tasks.signal)
     // The writer ends the inspection when it closes, which is after this feature stops.
     const { promise, resolve, reject } = Promise.withResolvers<unknown>()
     tasks.signal.addEventListener('abort', resolve)
@@ -130,10 +142,11 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
       const before = seen.get(account.id)?.keys
       return (await check(account)) || pages.length > 0 || before !== seen.get(account.id)?.keys
     }
-    const recovery = { until: Infinity, result: finds().catch(() => false) }
+    const attempt = earlier && clock.monotonic() < earlier.until + HOUR ? earlier.attempt + 1 : 1
+    const recovery = { attempt, until: Infinity, result: finds().catch(() => false) }
     recoveries.set(account.id, recovery)
     void recovery.result.then((found) => {
-      recovery.until = found ? -Infinity : clock.monotonic() + AFTER_FINDING_NOTHING
+      recovery.until = found ? -Infinity : clock.monotonic() + backoff(AFTER_FINDING_NOTHING, attempt)
     })
     return recovery.result
   }
@@ -213,6 +226,8 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
     recover,
     retrying,
     settle,
+    /** As of the last check. For open connections, which cannot wait for a query at each message. */
+    isPaused: (account: number): boolean => paused.has(account),
     /** For caches of content: a repair changes it under the same version. */
     onChange: (listener: () => void): void => void listeners.push(listener),
     checkFile: (account: AccountRef, id: BlobId) => checkFile(deps, account, id),
@@ -238,6 +253,7 @@ export function createDamageChecks(context: ChecksContext, deps: ChecksDeps) {
     },
     closeAccount({ id }: AccountRef): void {
       seen.delete(id)
+      paused.delete(id)
       recoveries.delete(id)
     },
     stop: tasks.stop,
