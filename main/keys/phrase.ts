@@ -16,6 +16,6 @@ export function phraseDialog(say: Words, phrase: string): { message: string; det
   return {
     message: say('phrase.title'),
     detail: [say('phrase.text'), '', ...lines].join('\n'),
-    buttons: [say('phrase.close'), say('phrase.sheet')],
+    buttons: [say('phrase.close'), say('phrase.sheet'), say('phrase.sheet.print')],
   }
 }

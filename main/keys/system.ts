@@ -1,6 +1,6 @@
 /** Electron bindings for keys and locks. No other file in this folder imports Electron. */
 import { writeFile } from 'node:fs/promises'
-import { BrowserWindow, dialog, powerMonitor, safeStorage, systemPreferences } from 'electron'
+import { BrowserWindow, dialog, powerMonitor, safeStorage, shell, systemPreferences } from 'electron'
 import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -39,7 +39,7 @@ export function electronKeyringDeps(
         signal,
         ...phraseDialog(say, phrase),
       })
-      const path = shown.response === 1 && (await chooseSheetPath(say, window, backups))
+      const path = shown.response > 0 && (await chooseSheetPath(say, window, backups))
       // A lock does not close the save dialog.
       if (!path || signal.aborted) return false
       await writeFile(path, recoverySheet(phrase, backups, say('phrase.sheet.language')), { mode: 0o600, flush: true }).catch(
@@ -47,6 +47,8 @@ export function electronKeyringDeps(
           throw new VivimError('not-writable', undefined, { cause })
         },
       )
+      // The system's text editor prints it, so the phrase never enters a page.
+      if (shown.response === 2) void shell.openPath(path)
       return true
     },
     async chooseBackup(kind, asker) {

@@ -167,6 +167,7 @@ export const libraryFeatures = featureList<LibraryCore>()
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,
         retrying: (did, read) => damage.retrying(context.accountOf(did), read),
+        isDamaged: async (did) => (await damage.list(context.accountOf(did))).total > 0,
         detailOf: handlers['conversations.get'],
         apiOf: (account, limits) => internalApi(dispatch(), account, limits),
       })
@@ -175,11 +176,8 @@ export const libraryFeatures = featureList<LibraryCore>()
     },
   })
   .add('brief', {
-    create: async ({ accountOf }, { assistant, library: { damage } }) => ({
-      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(
-        assistant,
-        async (did) => (await damage.list(accountOf(did))).total > 0,
-      ),
+    create: async (_, { assistant }) => ({
+      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
     }),
   })
   .add('localModels', {

@@ -37,6 +37,14 @@ async function deviceProblems(call: ApiCall): Promise<UserProblem[]> {
   return [...kinds].map((kind) => ({ kind }))
 }
 
+/** Only the home node sends, so a hold matters nowhere else. */
+async function heldGroups(call: ApiCall): Promise<UserProblem[]> {
+  const { held } = await call('reconcile.status', {})
+  if (held.length === 0) return []
+  const { home, revoked } = await call('delivery.status', {})
+  return revoked || (home.device && !home.here) ? [] : held.map(({ name }) => ({ kind: 'members-unconfirmed', subject: name }))
+}
+
 async function silentComputers(call: ApiCall, now: number): Promise<UserProblem[]> {
   const others = (await call('devices.list', {})).items.filter(
     ({ current, state, kind }) => !current && state === 'active' && (kind === 'desktop' || kind === 'server'),
@@ -54,6 +62,7 @@ export function createProblemList(
 ): Feature<typeof methods> {
   problems.derive((account) => deviceProblems(apiOf(account)))
   problems.derive((account) => silentComputers(apiOf(account), clock.now()))
+  problems.derive((account) => heldGroups(apiOf(account)))
   problems.derive(async () => {
     const subject = syncServiceOf(await realpath(config.dataDirectory))
     return subject ? [{ kind: 'data-folder-synced', subject }] : []

@@ -126,6 +126,11 @@ const kinds = {
     action: 'Turn on automatic date and time.',
     screen: '/settings/status',
   },
+  'members-unconfirmed': {
+    text: 'Nothing is sent to “{subject}” until its members are confirmed.',
+    action: 'Run “vivim delivery” to see who has not answered.',
+    screen: '/settings/status',
+  },
   'not-synced': {
     text: 'Your computer “{subject}” has not synced for over two weeks.',
     action: 'Open VIVIM there. If it is gone, revoke it: “vivim device list” shows its id.',

@@ -4,7 +4,7 @@ import { sheetMessages } from './recovery-sheet-messages.ts'
 import { syncServiceOf } from './synced-folders.ts'
 
 export const SHEET_NAME = 'VIVIM Recovery Sheet.txt'
-const WORDS_PER_ROW = 4
+export const WORDS_PER_ROW = 4
 const rowPattern = new RegExp(`^(?: *\\d{1,2}\\. [a-z]+){${WORDS_PER_ROW}} *$`, 'gm')
 
 /** `backups` is their folder. A language without a translation gets English. */

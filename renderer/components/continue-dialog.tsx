@@ -77,9 +77,7 @@ export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
           <p role="status">{text('agents.continue.command')}</p>
           <CodeLine line={session.data.command} />
           <Cut {...session.data} />
-          {session.variables.program !== 'codex' && (
-            <HelpText>{text(`agents.continue.note.${session.variables.program}`)}</HelpText>
-          )}
+          {session.variables.program === 'opencode' && <HelpText>{text('agents.continue.note.opencode')}</HelpText>}
         </>
       )}
       <div className={dialog.actions}>

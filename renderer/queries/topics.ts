@@ -17,7 +17,7 @@ const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
   notifications: ['notifications', 'requests', 'consents'],
   people: ['people', 'profile', 'requests', 'reports', 'feed', 'notifications', 'chats', 'circles', 'problems'],
   feed: ['feed', 'retention'],
-  circles: ['circles'],
+  circles: ['circles', 'problems'],
   shares: ['shares', 'followed-shares', 'feed'],
   consent: ['consents', 'shares'],
   messages: ['chats', 'safety-numbers'],

@@ -80,7 +80,10 @@ describe('the desktop app without a system keychain', () => {
     await type(page, 'Passphrase', passphrase, 'Show recovery phrase')
     await expect.poll(() => app.drive.dialogs()).toHaveLength(1)
     const options = (await app.drive.dialogs())[0]?.options
-    expect(options).toMatchObject({ message: 'Your recovery phrase', buttons: ['Close', 'Save recovery sheet…'] })
+    expect(options).toMatchObject({
+      message: 'Your recovery phrase',
+      buttons: ['Close', 'Save recovery sheet…', 'Save and open for printing…'],
+    })
     const numbered = [...String(Object(options).detail).matchAll(/(\d+)\. ([a-z]+)/g)]
     expect(numbered.map(([, number]) => Number(number))).toEqual(Array.from({ length: 24 }, (_, index) => index + 1))
     phrase = numbered.map(([, , word]) => word).join(' ')

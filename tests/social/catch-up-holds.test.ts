@@ -182,6 +182,8 @@ it.for(['Send anyway', '30 days'])(
     })
     await world.wait(25 * DAY)
     await visit(cy)
+    const listed = await visit(cy, () => cy.call('problems.list', {}))
+    expect(listed.items.filter(({ kind }) => kind === 'members-unconfirmed')).toHaveLength(2)
     await (end === '30 days' ? world.wait(31 * DAY) : visit(cy, () => cy.call('reconcile.resume', {})))
     expect(await visit(cy, () => heldAt(cy))).toEqual([])
     const waiting = await visit(bo, () => bo.call('chats.send', { chat: group, text: 'Hello' }).then(() => post(bo)))

@@ -35,7 +35,7 @@ it('opens, names and repairs a store that the rebuild of 0.6.0 has locked', asyn
   expect((await vivim('list', '--json')).json().items).toHaveLength(1)
   expect(await vivim('doctor', '--verify')).toMatchObject({ code: 1, stdout: expect.stringContaining('doctor --repair') })
   expect(await vivim('doctor')).toMatchObject({ code: 1, stdout: expect.stringContaining('The store is damaged') })
-  for (const copy of ['export', 'backup'])
+  for (const copy of ['export', 'backup', 'search'])
     expect(await vivim(copy, at(copy))).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(/left it out:\s+Imported messages/),

@@ -15,11 +15,10 @@ import { conversationIdFor } from '../../library/conversations/index.ts'
 import { currentBranch } from '../../library/projects/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
-import type { Assistant, ToolResult } from '../tools/index.ts'
+import { type Assistant, DAMAGED, type ToolResult } from '../tools/index.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 
-type IsDamaged = (account: Did) => Promise<boolean>
 type ListTool = (input: Record<string, unknown>) => Promise<ToolResult>
 
 const flag = z.boolean().optional()
@@ -114,10 +113,9 @@ function byRelevance(all: readonly Listed[], branch: string | undefined): Listed
 const isOnlyOf = (all: readonly Listed[]) => (one: Listed) => all.find(({ source }) => source === one.source) === one
 
 async function writeBrief(
-  { apiOf, run, unansweredNote, catchUp }: Assistant,
+  { apiOf, run, unansweredNote, catchUp, isDamaged }: Assistant,
   account: Did,
   request: BriefRequest,
-  isDamaged: IsDamaged,
 ): Promise<string> {
   const { reads, tags, projects } = request
   const call = apiOf(account, request)
@@ -143,7 +141,7 @@ async function writeBrief(
   if (lines.length === 0 && !isNamed && posts === 0) return empty
 
   const unanswered = await unansweredNote(account, request)
-  const damage = (await isDamaged(account)) ? ['Some of VIVIM’s data is damaged, so messages may be missing.'] : []
+  const damage = (await isDamaged(account)) ? [DAMAGED] : []
   const compose = (): string =>
     [
       briefMarks.start,
@@ -175,8 +173,8 @@ const pausedBrief = [
   briefMarks.end,
 ].join('\n')
 
-export const briefHandlers = (assistant: Assistant, isDamaged: IsDamaged): Handlers<typeof brief> => ({
+export const briefHandlers = (assistant: Assistant): Handlers<typeof brief> => ({
   'agents.brief': async (request, { account }) => ({
-    text: (await writeBrief(assistant, account, request, isDamaged).catch(ignoreErrors('repair-needed'))) ?? pausedBrief,
+    text: (await writeBrief(assistant, account, request).catch(ignoreErrors('repair-needed'))) ?? pausedBrief,
   }),
 })

@@ -18,7 +18,7 @@ import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
+import { DAMAGED, DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
 import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
@@ -35,6 +35,7 @@ interface AssistantDeps {
   catchUp: CatchUp
   /** Repeats a read that met damaged data, after a check. */
   retrying<T>(account: Did, read: () => Promise<T>): Promise<T>
+  isDamaged(account: Did): Promise<boolean>
   apiOf(account: Did, limits: Limits): ApiCall
 }
 /** The owner's answer also says what assistants can read, so this feature wraps that method. */
@@ -43,6 +44,7 @@ type Detail = Pick<typeof conversations, 'conversations.get'>
 export interface Assistant extends Feature<typeof assistant & Detail> {
   /** Forgets what was read from conversations. */
   release(): void
+  readonly isDamaged: AssistantDeps['isDamaged']
   readonly apiOf: AssistantDeps['apiOf']
   /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
   unansweredNote(account: Did, limits: Limits): Promise<AssistantText | undefined>
@@ -62,7 +64,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
-  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, apiOf }: AssistantDeps,
+  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, isDamaged, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -142,7 +144,8 @@ export function createAssistant(
         ? retrying(account, () => readWithin(scopeOf(account, access), work))
         : work())
       await log(input.query ?? input.path ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
-      return notCurrent ? { ...result, notCurrent } : result
+      const damaged = tool === 'search' && (await isDamaged(account)) && DAMAGED
+      return { ...result, ...(notCurrent && { notCurrent }), ...(damaged && { damaged }) }
     } catch (error) {
       await log(input.query ?? input.path ?? input.conversation ?? input.post, toProblem(error).code)
       throw error
@@ -166,6 +169,7 @@ export function createAssistant(
     release,
     unansweredNote,
     apiOf,
+    isDamaged,
     catchUp,
     closeAccount: release,
     stop: release,

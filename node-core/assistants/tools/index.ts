@@ -1,3 +1,3 @@
 /** The interface of the tools for other features. */
 export type { Assistant } from './assistant.ts'
-export type { ToolResult } from './results.ts'
+export { DAMAGED, type ToolResult } from './results.ts'

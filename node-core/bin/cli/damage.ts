@@ -17,5 +17,5 @@ export async function knownDamage(node: NodeClient, signal: AbortSignal): Promis
   return list?.total ? list : undefined
 }
 
-export const leftOutWarning = (copy: 'backup' | 'export' | 'rebuild', list: DamageList): string =>
+export const leftOutWarning = (copy: 'backup' | 'export' | 'rebuild' | 'search' | 'sync', list: DamageList): string =>
   [`Some stored data is damaged, so this ${copy} left it out:`, ...damageLines(list), 'Run “vivim doctor --repair”.'].join('\n')

@@ -1,7 +1,9 @@
 import { PassThrough } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { VivimError } from '../../contract/errors.ts'
+import { recoverySheet } from '../../contract/recovery-sheet.ts'
 import { fail } from './outcome.ts'
+import { readRecoveryPhrase } from './phrases.ts'
 import { createTerminal } from './terminal.ts'
 
 function stage({
@@ -143,4 +145,16 @@ describe('command errors', () => {
     expect(fail(new TypeError('odd \x1b[2J'), terminal)).toBe(1)
     expect(err()).toBe('vivim: Something went wrong inside the node. Nothing was lost.\nTypeError: odd ␛[2J\n')
   })
+})
+
+describe('the prompt for the recovery phrase', () => {
+  const phrase = [...'abcdefghijklmnopqrstuvwx'].join(' ')
+  it.for([phrase, recoverySheet(phrase, null).split('\n\n')[3]])(
+    'takes one line, or the rows of the sheet: %#',
+    async (pasted) => {
+      const { terminal, input } = stage({ tty: true })
+      input.write(`${pasted}\r`)
+      expect(await readRecoveryPhrase(terminal, undefined, new AbortController().signal)).toBe(phrase)
+    },
+  )
 })

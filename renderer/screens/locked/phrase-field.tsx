@@ -1,4 +1,5 @@
 import { useId } from 'react'
+import { phraseOnSheet } from '../../../node-core/contract/recovery-sheet.ts'
 import { useText } from '../../app/language/language.tsx'
 import fields from '../../components/forms/fields.module.css'
 import css from './locked.module.css'
@@ -15,14 +16,14 @@ export function PhraseField(props: { value: string; change: (typed: string) => v
         className={`${fields.field} ${css.words}`}
         rows={4}
         value={props.value}
-        maxLength={500}
+        maxLength={5000}
         autoComplete="off"
         autoCapitalize="none"
         spellCheck={false}
         dir="auto"
         aria-describedby={count}
         ref={props.focus ? focus : undefined}
-        onChange={({ target }) => props.change(target.value)}
+        onChange={({ target }) => props.change(typedOrSheet(target.value))}
       />
       <small id={count} className={css.soft}>
         {text('restore.words.count', { count: wordsIn(props.value).length })}
@@ -30,6 +31,9 @@ export function PhraseField(props: { value: string; change: (typed: string) => v
     </>
   )
 }
+
+/** A whole sheet that is pasted becomes its words. */
+const typedOrSheet = (typed: string): string => (wordsIn(typed).length > 24 && parseRecoveryPhrase(phraseOnSheet(typed))) || typed
 
 /** Autofocus, since the user just chose to enter the phrase. */
 const focus = (field: HTMLTextAreaElement | null) => field?.focus()

@@ -3,6 +3,7 @@ import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
+import { DamageNotice } from '../../components/damage-notice.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
 import { countFilters, type Filters, filterInput, searchDefaults } from '../../components/filters/filters.ts'
@@ -264,6 +265,7 @@ export default function Search() {
         )}
       {asking && (
         <p className={css.meaning}>
+          <DamageNotice />
           <MeaningStatus meaning={meaning} />
           {meaning.again && (
             <button type="button" className={css.expand} onClick={meaning.again}>

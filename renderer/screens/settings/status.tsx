@@ -18,6 +18,7 @@ import { useNetworkStatus } from '../network/connect.tsx'
 import { DamageRepair } from './data/damage.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
 import { UpdatesPart } from './desktop/updates.tsx'
+import { HeldGroups } from './held-groups.tsx'
 import { useKeychainName } from './keys/keychain-name.ts'
 import { Part } from './part.tsx'
 
@@ -48,6 +49,8 @@ export function StatusSection() {
         {problems?.[0] && <ProblemList items={problems} />}
         {may && <DamageRepair isDamaged={has('damage')} />}
         {may && has('clock-was-ahead') && <Redate />}
+        {/* A session without the list of problems may still send. */}
+        {(!problems || has('members-unconfirmed')) && <HeldGroups />}
         {has('keys-missing') && <Command line="vivim account recover" hint={text('settings.keys.recover')} />}
         {(has('new-release') || has('old-build')) && <Command line="vivim update" hint={text('problems.new-release.action')} />}
         <StatusFacts status={status} />

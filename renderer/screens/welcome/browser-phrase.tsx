@@ -13,6 +13,7 @@ import { Field } from '../../components/social/controls.tsx'
 import { useReload, useWrite } from '../../queries/api.ts'
 import { useScheduledBackups } from '../../queries/backup.ts'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
+import { PrintSheet } from './print-sheet.tsx'
 import css from './welcome.module.css'
 
 /** One word is asked from each third of the 24. */
@@ -64,6 +65,7 @@ function Steps({ kind }: { kind: 'plain' | 'primary' }) {
         </Actions>
       </>
     )
+  const sheet = recoverySheet(words.join(' '), backups, locale)
   return (
     <>
       <p>{text('welcome.phrase.write')}</p>
@@ -84,9 +86,8 @@ function Steps({ kind }: { kind: 'plain' | 'primary' }) {
         <Button kind="primary" onClick={() => setAsked(Array.from(random(3), (byte, third) => third * THIRD + (byte % THIRD)))}>
           {text('settings.keys.words.app.written')}
         </Button>
-        <Button onClick={() => downloadBlob(new Blob([recoverySheet(words.join(' '), backups, locale)]), SHEET_NAME)}>
-          {text('protect.sheet.save')}
-        </Button>
+        <Button onClick={() => downloadBlob(new Blob([sheet]), SHEET_NAME)}>{text('protect.sheet.save')}</Button>
+        <PrintSheet sheet={sheet} />
       </Actions>
       <p className={css.soft}>{text('protect.sheet.keep')}</p>
     </>

@@ -6,6 +6,7 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { isComputerLink } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
+import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { agreesToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes.ts'
@@ -249,6 +250,8 @@ const sync = command({
     const synced = await node.call('nodes.sync', { node: (await findNode(node, text, signal)).id }, signal)
     if (terminal.json) terminal.printJson(synced)
     else terminal.print(lineOf(synced))
+    const damage = await knownDamage(node, signal)
+    if (damage) terminal.say(leftOutWarning('sync', damage))
     return synced.trouble ? 1 : 0
   },
 })

@@ -66,7 +66,6 @@ const continueCommand = command({
     }
     if (history.omitted > 0)
       terminal.say(`To fit ${number(budget)} characters, ${number(history.omitted)} of its messages were left out or shortened.`)
-    if (program === 'claude-code') terminal.say('This session format has not been tested with Claude Code itself.')
     if (program === 'opencode') terminal.say('In opencode, choose a model before you send a message.')
     terminal.print(session?.command ?? history.prompt)
     return 0

@@ -5,6 +5,7 @@ import { errorOf } from '../../../contract/errors.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { MAX_PASTED } from '../../../text/long-query.ts'
 import { command } from '../../cli/arguments.ts'
+import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
@@ -130,6 +131,8 @@ export const searchCommand = command({
       )
       if (aboutMeaning) terminal.say(aboutMeaning)
     }
+    const damage = await knownDamage(node, signal)
+    if (damage) terminal.say(leftOutWarning('search', damage))
     return 0
   },
 })

@@ -4,6 +4,7 @@ import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors
 import { type Text, useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
+import { DamageNotice } from '../../../components/damage-notice.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
@@ -41,6 +42,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   return (
     <PageSection title={text('nodes.title')}>
       <ComputerStates items={computers} />
+      {hasOther && <DamageNotice />}
       {isIncomplete && <p>{text('nodes.library-follows')}</p>}
       {data ? (
         data.length > 0 ? (
