@@ -103,6 +103,7 @@ export const kept: readonly string[] = [
   'network/calls',
   'network/peer-sync',
   'package/headless',
+  'system/examples',
   'system/recall',
   'system/upgrade',
   // The tests of promises and defences, which `tests/meta/promises.test.ts` names.
