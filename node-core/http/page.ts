@@ -2,9 +2,15 @@
  * Serves the built UI. Assets have hashed names and are cached indefinitely; the HTML is never cached.
  * Invariant: only regular files under `directory` with safe path segments are served.
  */
+
+import { hash } from 'node:crypto'
 import { constants, open } from 'node:fs/promises'
 import { extname, join } from 'node:path'
+import { promisify } from 'node:util'
+import zlib from 'node:zlib'
 import type { FastifyReply } from 'fastify'
+import { LRUCache } from 'lru-cache'
+import { MINUTE } from '../contract/durations.ts'
 import { VivimError } from '../contract/errors.ts'
 import { pageHeadersOf } from '../contract/http/page-policy.ts'
 
@@ -24,6 +30,34 @@ const types: Readonly<Record<string, string>> = {
   '.wasm': 'application/wasm',
 }
 
+const ALREADY_COMPRESSED = /\.(?:png|woff2|zip)$/
+const LEAST_COMPRESSED_BYTES = 1024
+/** In order of preference. Browsers ask for Brotli only over HTTPS and on loopback. Its higher qualities take seconds. */
+const encoders = {
+  br: (bytes: Uint8Array) => promisify(zlib.brotliCompress)(bytes, { params: { [zlib.constants.BROTLI_PARAM_QUALITY]: 5 } }),
+  gzip: (bytes: Uint8Array) => promisify(zlib.gzip)(bytes),
+}
+/** By encoding and content. Anyone can ask for these files, so requests share one compression. */
+const compressed = new LRUCache<string, Buffer, () => Promise<Buffer>>({
+  maxSize: 16 * 1024 * 1024,
+  sizeCalculation: ({ length }) => length,
+  ttl: 10 * MINUTE,
+  ttlAutopurge: true,
+  ignoreFetchAbort: true,
+  fetchMethod: (_key, _stale, { context }) => context(),
+})
+
+function acceptedEncoding(header: string): keyof typeof encoders | undefined {
+  const offers = header
+    .toLowerCase()
+    .replaceAll(/\s/g, '')
+    .split(',')
+    .map((offer) => offer.split(';q='))
+  return (['br', 'gzip'] as const).find((name) =>
+    offers.some(([offered, quality = 1]) => offered === name && Number(quality) > 0),
+  )
+}
+
 /** Serves a file. Paths without an extension get `index.html` for client-side routing. */
 export async function sendPage(reply: FastifyReply, directory: string | undefined, path: string): Promise<FastifyReply> {
   if (!directory) throw new VivimError('not-found')
@@ -34,7 +68,14 @@ export async function sendPage(reply: FastifyReply, directory: string | undefine
   const bytes = await readPlain(join(directory, ...name.split('/')))
   if (!bytes) throw new VivimError('not-found')
   const kept = name.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-store'
-  return reply.headers({ ...pageHeadersOf(name), 'cache-control': kept, 'content-type': type }).send(bytes)
+  const headers = { ...pageHeadersOf(name), 'cache-control': kept, 'content-type': type }
+  if (bytes.length < LEAST_COMPRESSED_BYTES || ALREADY_COMPRESSED.test(name)) return reply.headers(headers).send(bytes)
+  const encoding = acceptedEncoding(String(reply.request.headers['accept-encoding']))
+  const body =
+    encoding && (await compressed.forceFetch(`${encoding} ${hash('sha1', bytes)}`, { context: () => encoders[encoding](bytes) }))
+  return reply
+    .headers({ ...headers, vary: 'accept-encoding', ...(encoding && { 'content-encoding': encoding }) })
+    .send(body ?? bytes)
 }
 
 async function readPlain(path: string): Promise<Uint8Array | undefined> {
