@@ -145,12 +145,19 @@ export const libraryFeatures = featureList<LibraryCore>()
       }
     },
   })
+  .add('workAhead', {
+    create: async ({ accounts }, { store: { workPolicy }, imports: { jobs } }) => ({
+      isAllowed: (): boolean =>
+        workPolicy.allows('maintenance') && accounts().every((account) => jobs.counts(account).running === 0),
+    }),
+  })
   .add('sessions', {
-    async create(context, { library: { library, projects }, imports: { jobs } }) {
+    async create(context, { library: { library, projects }, imports: { jobs }, workAhead }) {
       const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
       return (await import('../library/sessions/sessions.ts')).createSessions(context, {
         library,
         findSession,
+        mayWorkAhead: workAhead.isAllowed,
         groups: projects.index.groups,
       })
     },

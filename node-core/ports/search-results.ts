@@ -1,6 +1,7 @@
 /** Lets search filter and load its matches. Implemented by the library. */
 import type { Message, Role, Source } from '../contract/content.ts'
 import type { ConversationId, ImportId, MessageId, NoteId, UnitId } from '../contract/ids.ts'
+import type { Position, Secret } from '../text/found-credentials.ts'
 
 /** Filters evaluated by the library. An absent filter matches everything. */
 export interface MatchFilter {
@@ -38,7 +39,15 @@ export interface MatchedDocument {
   /** The unit that contains `excerpt`. */
   unitWith(excerpt: string): UnitId | undefined
 }
+/** The stored result of checking a document's whole conversation or post. */
+export interface KnownCredentials {
+  /** In the texts of `whole`, or else in `text`. Undefined for a document that was not part of the check, such as a note. */
+  positions: readonly Position[] | undefined
+  secrets: readonly Secret[]
+}
 export interface MatchSource {
+  /** An element is undefined if no current result is stored. */
+  credentials?(account: number, places: Parameters<MatchSource['documents']>[1]): Promise<(KnownCredentials | undefined)[]>
   /**
    * Returns a predicate over local conversation ids (0: no conversation), or undefined if everything matches. Error:
    * `not-found` for an unknown conversation.

@@ -12,6 +12,7 @@ import { createFind, type FindInput, type FindOutput } from '../../library/searc
 import { createSearchIndexes } from '../../library/search/indexes.ts'
 import { createStoredVectors } from '../../library/search/meaning/stored.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
+import { storedCredentials } from '../../library/sessions/stored-credentials.ts'
 import { collect } from '../../util/collect.ts'
 import { connect, expose } from '../../util/rpc.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
@@ -60,7 +61,11 @@ const library = createLibrary({
 const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
 let newest = 0
 const vectors = createStoredVectors(reader, keyring.keysOf)
-const deps = { indexOf: indexes.of, vectors, texts: createHitResolver(library, host, keyring.get, () => newest) }
+const deps = {
+  indexOf: indexes.of,
+  vectors,
+  texts: createHitResolver(library, host, keyring.get, () => newest, storedCredentials),
+}
 const running = new Map<number, AbortController>()
 
 function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSignal) => Promise<Out>) {

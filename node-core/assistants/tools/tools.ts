@@ -38,8 +38,6 @@ export interface ToolDeps {
 /** The size of a list or a search without `limit`, as JSON. */
 const DEFAULT_PAGE_CHARACTERS = 5000
 const ENDED_CHARACTERS = 240
-/** A title is made from a conversation's first messages. */
-const TITLE_MESSAGES = 10
 const MAX_NAMED_PROJECTS = 50
 /** Further hits only name the place of their fix. */
 const FIXES_PER_PAGE = 2
@@ -81,10 +79,9 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       ...(await groupsOf(shown.account.id)).of(shown.row.id),
       extra: await session.extra(),
     }
-    const opening = async () => (await session.path()).messages(0, TITLE_MESSAGES)
     const [given, name] = [found.title ?? '', found.projectName ?? found.project ?? '']
     const check = async () => [
-      ...(given ? await filter.excerpts([given], opening) : [ownText``]),
+      ...(given ? await filter.excerpts([given], session.excerptSource) : [ownText``]),
       ...(name ? await filter.texts([name]) : [ownText``]),
     ]
     const isKept = forBrief && !access.showSecrets
@@ -226,7 +223,8 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
       const path = await session.path((leaf as MessageId | undefined) ?? (start && messageOf(start)))
       const key = `${path.key}/${!access.showSecrets}`
-      const units = transcripts.get(key) ?? (await transcriptOf(await path.messages(), filter))
+      const units =
+        transcripts.get(key) ?? (await transcriptOf(await path.messages(), filter, (await session.knownCredentials())?.positions))
       transcripts.set(key, units)
       const first = at ? Number(at) : start ? units.findIndex(({ unit }) => unit === start) : 0
       if (first < 0) throw new VivimError('not-found', 'start is not in this conversation.')

@@ -7,6 +7,7 @@ import { type UnitId, unitIdOf } from '../../contract/ids.ts'
 import { authorsOf, categoryOf } from '../../contract/library/authors.ts'
 import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
 import { type AssistantFilter, type AssistantText, fromChecked } from '../../library/redaction/index.ts'
+import type { Position } from '../../text/found-credentials.ts'
 import { stepOf, stepsIn, type ToolUnit, toolUnitOf } from '../../text/tools/steps.ts'
 
 export interface TranscriptUnit<Text = AssistantText> {
@@ -94,8 +95,12 @@ function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }
 }
 
 /** One element for each unit of the path. The whole path is checked at once, so no page can cut a credential in two. */
-export async function transcriptOf(messages: readonly PathMessage[], filter: AssistantFilter): Promise<TranscriptUnit[]> {
-  const filtered = await filter.messages(messages)
+export async function transcriptOf(
+  messages: readonly PathMessage[],
+  filter: AssistantFilter,
+  known?: ReadonlyMap<number, Position[]>,
+): Promise<TranscriptUnit[]> {
+  const filtered = await filter.messages(messages, ({ ordinal }) => known?.get(ordinal))
   return messages.flatMap((stored, at) => {
     const message = filtered[at]
     return message ? fromChecked(message, (checked) => unitsOfMessage(stored, checked)) : []

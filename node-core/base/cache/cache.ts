@@ -3,8 +3,8 @@
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { tagOf } from '../../crypto/seal.ts'
-import type { AccountKeys } from '../../ports/sealer.ts'
-import type { Statement, Value } from '../../ports/storage.ts'
+import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
+import type { Reader, Statement, Value } from '../../ports/storage.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
@@ -45,6 +45,9 @@ export interface Cache<T> {
   /** Like `list`, for a caller that may not need every item. */
   scan(account: Did, options: ListOptions): Promise<ListedPage<T>>
   count(account: Did, options?: { group?: string; after?: number }): Promise<number>
+  /** The different times of the values. It reads only an index. */
+  times(account: Did): Promise<number[]>
+  withTime(account: Did, time: number): Promise<T[]>
   countMany(account: Did, groups: readonly string[]): Promise<number[]>
   /** Cheaper than looking up many keys, each of which must be hashed. */
   isEmpty(account: Did): Promise<boolean>
@@ -73,7 +76,7 @@ export function createCache<T>(
   const collection = options.name
   const untilTrim = new Map<Did, Limits>()
   const idOf = (account: Did): number => accountOf(account).id
-  const nameOf = (id: number, key: string): Uint8Array => keysOf(id).keyed('cached', `${collection}\0${key}`)
+  const nameOf = (id: number, key: string): Uint8Array => cachedName(keysOf(id), collection, key)
   const groupOf = (id: number, group: string): Uint8Array => keysOf(id).keyed('cached-group', `${collection}\0${group}`)
   const scope = (id: number, group: string | undefined): [sql: string, parameters: Value[]] =>
     group === undefined
@@ -133,11 +136,7 @@ export function createCache<T>(
   const exclusive = createLocks()
   return {
     trim: (account) => exclusive(account, () => trim(account)),
-    async get(account, key) {
-      const id = idOf(account)
-      const row = await reader.get<Row>('SELECT name, sealed FROM cached WHERE account = ? AND name = ?', [id, nameOf(id, key)])
-      return row && open(account, row)[0]
-    },
+    get: async (account, key) => await readCached<T>({ reader, keysOf }, accountOf(account), collection, key),
     async put(account, key, value) {
       const id = idOf(account)
       const name = nameOf(id, key)
@@ -191,6 +190,15 @@ export function createCache<T>(
       const names = groups.map((group) => groupOf(id, group))
       return (await selectEach<{ count: number }>(reader, id, names, groupCount)).map(({ count }) => count)
     },
+    async times(account) {
+      const [from, parameters] = scope(idOf(account), undefined)
+      return (await reader.all<Pick<Row, 'sort'>>(`SELECT DISTINCT sort FROM ${from}`, parameters)).map(({ sort }) => sort)
+    },
+    async withTime(account, time) {
+      const [from, parameters] = scope(idOf(account), undefined)
+      const rows = await reader.all<Row>(`SELECT name, sealed FROM ${from} AND sort = ?`, [...parameters, time])
+      return rows.flatMap((row) => open(account, row))
+    },
     async isEmpty(account) {
       const [from, parameters] = scope(idOf(account), undefined)
       return !(await reader.get(`SELECT sort FROM ${from} ORDER BY sort LIMIT 1`, parameters))
@@ -201,6 +209,21 @@ export function createCache<T>(
       return (await reader.get<{ count: number }>(sql, [...parameters, after]))?.count ?? 0
     },
   }
+}
+
+const cachedName = (keys: AccountKeys, collection: string, key: string): Uint8Array =>
+  keys.keyed('cached', `${collection}\0${key}`)
+
+/** `Cache.get` for a thread that only reads. */
+export async function readCached<T>(
+  { reader, keysOf }: { reader: Reader; keysOf: KeysOf },
+  { id, did }: { id: number; did: Did },
+  collection: string,
+  key: string,
+): Promise<T | undefined> {
+  const name = cachedName(keysOf(id), collection, key)
+  const row = await reader.get<Row>('SELECT name, sealed FROM cached WHERE account = ? AND name = ?', [id, name])
+  return row && openCached<T>(keysOf(id), did, row)[0]
 }
 
 /** A damaged row is a cache miss, and gives no value. An intact row of an unknown format throws: it may be the only copy. */

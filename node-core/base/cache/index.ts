@@ -1,4 +1,4 @@
 /** Bounded, encrypted storage for data that other people send. It never enters the log. */
 
-export { type Cache, createCache, openCached } from './cache.ts'
+export { type Cache, createCache, openCached, readCached } from './cache.ts'
 export { createSharedCache } from './shared.ts'

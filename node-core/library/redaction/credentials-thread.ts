@@ -1,5 +1,5 @@
-/** Worker thread that removes credentials from long texts. */
+/** Worker thread that finds credentials in long texts. */
 import { answerJobs } from '../../util/job-worker.ts'
-import { withoutCredentials } from './without-credentials.ts'
+import { locateCredentials } from './locate-credentials.ts'
 
-answerJobs(withoutCredentials)
+answerJobs(locateCredentials)

@@ -1,6 +1,7 @@
 /** The conversation that an excerpt was cut from, and the pieces of it that decide whether the excerpt holds a credential. */
+
+import { textsOfParts } from '../../contract/library/part-texts.ts'
 import { bareSecretsIn, type Messages } from './bare-secrets.ts'
-import { textsOfPart } from './messages-without-credentials.ts'
 
 /** The rules look this far for a label. */
 const CONTEXT = 400
@@ -28,7 +29,7 @@ interface Range extends Place {
 }
 
 export function excerptSourceOf(messages: Messages): ExcerptSource {
-  const texts = messages.flatMap(({ parts }) => parts.flatMap(textsOfPart))
+  const texts = messages.flatMap(({ parts }) => textsOfParts(parts))
   const labels = texts.flatMap((text) =>
     Array.from(text.matchAll(labelledValue), ({ index, 1: value = '' }) => ({ text, index, value })),
   )

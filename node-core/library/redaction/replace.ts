@@ -1,4 +1,5 @@
 /** Writes stand-ins into the texts of a share. */
+import { type Position, withoutPositions } from '../../text/found-credentials.ts'
 import type { Range } from './detect/decode.ts'
 
 export type Replacement = Range & { text: string }
@@ -22,29 +23,22 @@ function withinJson(json: string, replacements: readonly Replacement[]): Replace
   return confined
 }
 
-function replaced(text: string, replacements: readonly Replacement[]): string {
-  let result = ''
-  let at = 0
-  for (const replacement of replacements) {
-    result += text.slice(at, Math.max(0, replacement.start)) + replacement.text
-    at = replacement.end
-  }
-  return result + text.slice(at)
-}
+type Placed = readonly (Range & { json: boolean })[]
 
 /** `placed` are the fields within `text`. `spans` are disjoint and in order, and may cross fields. */
-export function replaceInFields(
-  text: string,
-  placed: readonly (Range & { json: boolean })[],
-  spans: readonly Replacement[],
-): string[] {
+export function positionsInFields(text: string, placed: Placed, spans: readonly Replacement[]): Position[] {
   let next = 0
-  return placed.map(({ start, end, json }) => {
+  return placed.flatMap(({ start, end, json }, field) => {
     while ((spans[next]?.end ?? Infinity) <= start) next++
     const own: Replacement[] = []
     for (let at = next, span = spans[at]; span && span.start < end; span = spans[++at])
       own.push({ start: span.start - start, end: span.end - start, text: span.text })
-    const whole = text.slice(start, end)
-    return replaced(whole, json && own.length > 0 ? withinJson(whole, own) : own)
+    return (json && own.length > 0 ? withinJson(text.slice(start, end), own) : own).map((one) => ({ ...one, at: field }))
   })
 }
+
+export const replaceInFields = (text: string, placed: Placed, spans: readonly Replacement[]): string[] =>
+  withoutPositions(
+    placed.map(({ start, end }) => text.slice(start, end)),
+    positionsInFields(text, placed, spans),
+  )

@@ -6,7 +6,8 @@ import { roles } from '../../contract/content.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import type { Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
-import type { MatchedDocument, MatchSource, RemoveCredentials } from '../../ports/search-results.ts'
+import type { KnownCredentials, MatchedDocument, MatchSource, RemoveCredentials } from '../../ports/search-results.ts'
+import { valuesOf, withoutPositions } from '../../text/found-credentials.ts'
 import { cursorOf, invalidCursor, parseCursor } from './cursor.ts'
 import { type Asked, hasMostWords, type List, type Listed, listConversations, listMessages } from './lists.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
@@ -44,18 +45,25 @@ const HITS_PER_BATCH = 25
 /** Passages shown beside a conversation's best one, with its title. */
 const MAX_ALSO = 3
 
-async function redactedText(document: MatchedDocument, remove: RemoveCredentials): Promise<string> {
+async function redactedText(document: MatchedDocument, remove: RemoveCredentials, known?: KnownCredentials): Promise<string> {
   const parts = document.whole?.()
-  const redacted = await remove(parts?.texts ?? [document.text], await bareSecretsOf(document))
+  const whole = parts?.texts ?? [document.text]
+  const redacted = known?.positions
+    ? withoutPositions(whole, known.positions)
+    : await remove(whole, [...(await bareSecretsOf(document)), ...valuesOf(known?.secrets ?? [])])
   return parts ? parts.textFrom(redacted) : (redacted[0] ?? '')
 }
 
 export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
   const remove = cachedRemoval()
-  async function withoutCredentials(document: MatchedDocument): Promise<MatchedDocument> {
+  async function withoutCredentials(document: MatchedDocument, known?: KnownCredentials): Promise<MatchedDocument> {
     const { conversation } = document
-    const [title = null] = conversation?.title ? await remove([conversation.title]) : []
-    return { ...document, conversation: conversation && { ...conversation, title }, text: await redactedText(document, remove) }
+    const [title = null] = conversation?.title ? await remove([conversation.title], valuesOf(known?.secrets ?? [])) : []
+    return {
+      ...document,
+      conversation: conversation && { ...conversation, title },
+      text: await redactedText(document, remove, known),
+    }
   }
 
   /** Each hit is checked by itself. Otherwise what is removed from one would depend on which others the query reached. */
@@ -63,6 +71,10 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
     (account: number, signal: AbortSignal): ReadTexts =>
     async (hits, context = []) => {
       await setImmediate(undefined, { signal })
+      const stored = (await texts.credentials?.(account, hits)) ?? []
+      // Without a context, the caller only asks whether anything was removed.
+      if (context.length === 0 && hits.every((_, at) => stored[at]?.positions?.length === 0))
+        return hits.map(() => ({ text: '', redacted: '' }))
       const others: string[] = []
       const known: string[] = []
       for (const document of context.length > 0 ? await texts.documents(account, context) : []) {
@@ -71,8 +83,8 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       }
       const withContext: RemoveCredentials = (own, bare = []) => remove([...own, ...others], [...bare, ...known])
       const read = []
-      for (const document of await texts.documents(account, hits))
-        read.push(document && { text: document.text, redacted: await redactedText(document, withContext) })
+      for (const [at, document] of (await texts.documents(account, hits)).entries())
+        read.push(document && { text: document.text, redacted: await redactedText(document, withContext, stored[at]) })
       return read
     }
 
@@ -89,8 +101,9 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       const batch = hits.slice(first, first + HITS_PER_BATCH)
       const places = batch.flatMap((hit) => [hit, ...(hit.also?.slice(0, MAX_ALSO) ?? [])])
       const documents = new Map<Hit | undefined, MatchedDocument | undefined>()
+      const stored = withoutSecrets ? await texts.credentials?.(account, places) : undefined
       for (const [at, document] of (await texts.documents(account, places)).entries())
-        documents.set(places[at], document && withoutSecrets ? await withoutCredentials(document) : document)
+        documents.set(places[at], document && withoutSecrets ? await withoutCredentials(document, stored?.[at]) : document)
       for (const hit of batch) {
         const document = documents.get(hit)
         if (!document) continue

@@ -5,6 +5,7 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
+import { CREDENTIAL_RULES } from '../../text/found-credentials.ts'
 import { createLocks } from '../../util/lock.ts'
 import {
   type AccountRef,
@@ -18,6 +19,7 @@ import {
 } from '../conversations/index.ts'
 import type { AssistantText } from '../redaction/index.ts'
 import { readFacts, type SessionFacts, type SessionTurns } from './facts.ts'
+import { FACTS_COLLECTION, type StoredCredentials } from './stored-credentials.ts'
 
 export type Versioned = Pick<StoredRow, 'id' | 'version'>
 interface Parts {
@@ -25,6 +27,7 @@ interface Parts {
   turns: SessionTurns
   /** Lines that have passed the assistant's filter, which may have to read the whole conversation. */
   checked: Map<string, AssistantText>
+  credentials: StoredCredentials
 }
 type Held = Awaited<ReturnType<typeof visibleExtent>>
 type Row = Versioned & Partial<Parts> & { revision?: string; held?: Held }
@@ -33,26 +36,25 @@ export interface FactsCache {
   of<Part extends 'facts' | 'turns'>(shown: VisibleConversation, part: Part, from?: Library): Promise<Parts[Part]>
   /** Undefined for those that have not been read since they changed. */
   known<Part extends keyof Parts>(account: Did, rows: readonly Versioned[], part: Part): Promise<(Parts[Part] | undefined)[]>
-  keepChecked(shown: VisibleConversation, checked: Parts['checked']): Promise<void>
+  keep(shown: VisibleConversation, made: Pick<Parts, 'checked'> | Pick<Parts, 'credentials'>): Promise<void>
   /** Soon erases what came from deleted content. */
   sweep(account: AccountRef): void
 }
 
 /** Raise the first number when a rule of the summary changes. */
-const REVISION = `4.${READERS_REVISION}`
+const REVISION = `5.${READERS_REVISION}.${CREDENTIAL_RULES}`
 const SWEEP_DELAY_MS = 1000
-const ROWS_PER_STEP = 200
 const IDS = 2 ** 31
 
 /** One number for a conversation at one version. It is the sort value, so a sweep decrypts only what has changed. */
-const stampOf = ({ id, version }: Versioned): number => (version % 2 ** 21) * IDS + (id % IDS)
+const stampOf = ({ id, version }: Versioned): number => (Math.abs(version) % 2 ** 21) * IDS + (id % IDS)
 const keyOf = (id: number, part: keyof Parts): string => (part === 'facts' ? `${id}` : `${id}/${part}`)
-const parts = ['facts', 'turns', 'checked'] as const
+const parts = ['facts', 'turns', 'checked', 'credentials'] as const
 
 export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 'storage'>, library: Library): FactsCache {
   const tasks = context.scheduler.scope('erasing the facts of deleted sessions')
   const cache = createCache<Row>(context, {
-    name: 'sessions.facts',
+    name: FACTS_COLLECTION,
     time: stampOf,
     limits: () => ({ items: 400_000, bytes: 512 * 1024 * 1024 }),
   })
@@ -73,24 +75,18 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
     )
     const before = extents.get(account)
     const kept: NonNullable<typeof before> = new Map()
-    for (let cursor: string | undefined, more = true; more; ) {
-      const page = await cache.scan(did, { cursor, limit: ROWS_PER_STEP })
-      for (const { sort, open } of page.rows) {
-        const now = current.get(sort % IDS)
-        const seen = kept.get(sort) ?? before?.get(sort)
-        if (now === sort) {
-          if (seen) kept.set(sort, seen)
-          continue
-        }
-        const { id = 0, held } = seen ?? open() ?? {}
-        if (now && held && (seen?.checkedAt === now || (await heldBy(account, id, held.last)).sum === held.sum)) {
-          kept.set(sort, { id, held, checkedAt: now })
-          continue
-        }
-        const row = open()
-        if (row) await cache.delete(did, keyOf(row.id, parts.find((part) => row[part]) ?? 'facts'))
+    for (const stamp of await cache.times(did)) {
+      const [now, seen] = [current.get(stamp % IDS), before?.get(stamp)]
+      if (now === stamp) {
+        if (seen) kept.set(stamp, seen)
+        continue
       }
-      ;[cursor, more] = [page.rows.at(-1)?.cursor, page.more]
+      const { id = 0, held } = seen ?? (await cache.withTime(did, stamp)).find((row) => row.held) ?? {}
+      if (now && held && (seen?.checkedAt === now || (await heldBy(account, id, held.last)).sum === held.sum))
+        kept.set(stamp, { id, held, checkedAt: now })
+      else
+        for (const row of await cache.withTime(did, stamp))
+          await cache.delete(did, keyOf(row.id, parts.find((part) => row[part]) ?? 'facts'))
     }
     extents.set(account, kept)
   }
@@ -124,7 +120,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
   return {
     known,
     sweep,
-    keepChecked: (shown, checked) => keep(shown, { checked }),
+    keep,
     of: (shown, part, from = library) =>
       inTurn(`${shown.account.id}/${shown.row.id}`, async () => {
         const { account, row } = shown

@@ -7,6 +7,7 @@ import { type Library, type OpenPath, pathIn, type VisibleConversation } from '.
 import { type AssistantText, type ExcerptSource, excerptSourceOf } from '../redaction/index.ts'
 import { isComplete, type SessionFacts, summaryFrom } from './facts.ts'
 import type { FactsCache } from './facts-cache.ts'
+import { type StoredCredentials, storedCredentials } from './stored-credentials.ts'
 import type { Summary } from './summary.ts'
 
 /** It holds the messages that it has read, so do not keep it. */
@@ -19,8 +20,10 @@ export interface OpenSession {
   summary(): Promise<Summary>
   /** The path through a message, or the active one. */
   path(through?: MessageId): Promise<OpenPath>
-  /** That path, for the assistant's filter. */
-  excerptSource(through?: MessageId): Promise<ExcerptSource>
+  /** Undefined if they would have to be found first. */
+  knownCredentials(): Promise<StoredCredentials | undefined>
+  /** For the assistant's filter: the known credentials, or else that path. */
+  excerptSource(through?: MessageId): Promise<ExcerptSource | StoredCredentials>
   /** The stored texts of `keys`, or else those of `check`, which are then stored until the session changes. */
   checked(keys: readonly string[], check: () => Promise<AssistantText[]>): Promise<AssistantText[]>
 }
@@ -54,7 +57,13 @@ export function createSessionOpener(shared: Library, cache: FactsCache) {
     const library = decodingOnce(shared)
     const path: OpenSession['path'] = (through) => pathIn(library, shown, through)
     let checked: Map<string, AssistantText> | undefined
+    let credentials: Promise<StoredCredentials | undefined> | undefined
+    function knownCredentials(): Promise<StoredCredentials | undefined> {
+      credentials ??= storedCredentials(shared, shown)
+      return credentials
+    }
     return {
+      knownCredentials,
       shown,
       path,
       extra: () => library.extra(shown),
@@ -62,6 +71,8 @@ export function createSessionOpener(shared: Library, cache: FactsCache) {
       knownFacts: async () => (await cache.known(account.did, [row], 'facts'))[0],
       summary: async () => summaryFrom(await cache.of(shown, 'turns', library), head.registers.project?.[0]?.id),
       async excerptSource(through) {
+        const known = await knownCredentials()
+        if (known) return known
         const { key, messages } = await path(through)
         const kept = sources.get(key)
         if (kept) return kept
@@ -76,7 +87,7 @@ export function createSessionOpener(shared: Library, cache: FactsCache) {
         if (kept.length === keys.length) return kept
         const made = await check()
         checked = new Map([...(checked ?? []), ...made.map((text, at) => [keys[at] ?? '', text] as const)])
-        await cache.keepChecked(shown, checked)
+        await cache.keep(shown, { checked })
         return made
       },
     }

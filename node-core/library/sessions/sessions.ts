@@ -23,6 +23,7 @@ import { type SessionFacts, summaryFrom } from './facts.ts'
 import { createFactsCache } from './facts-cache.ts'
 import { createSessionOpener, type OpenSession } from './open-session.ts'
 import { latestCommits, mostChangedFiles } from './project-work.ts'
+import { createReadAhead } from './read-ahead.ts'
 import { resumeCommand } from './resume.ts'
 import type { FindSession } from './session-source.ts'
 import type { Summary } from './summary.ts'
@@ -32,6 +33,8 @@ interface SessionsDeps {
   library: Library
   findSession: FindSession
   groups(account: number): Promise<Groups>
+  /** False during an import, and while maintenance must wait. */
+  mayWorkAhead(): boolean
 }
 export interface Sessions extends Feature<typeof sessions> {
   /** Error: `not-found`. */
@@ -55,8 +58,8 @@ const TURNS_PER_STEP = 20
 const RECENT_MS = 30 * MINUTE
 
 export function createSessions(
-  context: ContextWith<'clock' | 'config' | 'onCommit' | 'accounts' | 'scheduler' | 'storage'>,
-  { library, findSession, groups }: SessionsDeps,
+  context: ContextWith<'clock' | 'config' | 'failed' | 'onCommit' | 'accounts' | 'scheduler' | 'storage'>,
+  { library, findSession, groups, mayWorkAhead }: SessionsDeps,
 ): Sessions {
   const { clock, accountOf } = context
   const cache = createFactsCache(context, library)
@@ -136,6 +139,7 @@ export function createSessions(
     factsOf,
     open: async (call, id) => opener.open(await find(call, id)),
     blame,
+    tasks: createReadAhead(context, { library, cache, mayRun: mayWorkAhead }),
     openAccount: cache.sweep,
     closeAccount: opener.release,
     stop: opener.release,

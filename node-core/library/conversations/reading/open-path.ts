@@ -11,6 +11,7 @@ import { idOfEntry } from './views.ts'
 
 export interface PathMessage extends Pick<Message, 'role' | 'parts'> {
   id: MessageId
+  ordinal: number
   hidden: boolean
   folded: boolean
 }
@@ -44,9 +45,9 @@ export async function pathIn(library: Library, shown: VisibleConversation, throu
       if (at > from) await setImmediate()
       const entries = path.slice(at, Math.min(at + BATCH, to))
       const loaded = await library.messagesAt(tree, entries)
-      for (const [n, { id, role, hidden, folded }] of entries.entries()) {
+      for (const [n, { id, ordinal, role, hidden, folded }] of entries.entries()) {
         const parts = loaded[n]?.parts
-        if (parts) all.push({ id: idOfEntry(conversation, id), role, hidden, folded, parts })
+        if (parts) all.push({ id: idOfEntry(conversation, id), ordinal, role, hidden, folded, parts })
       }
     }
     return all

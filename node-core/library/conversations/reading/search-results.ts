@@ -1,11 +1,13 @@
 /** Resolves search filters and hits against the library. */
 
-import type { Json, Message } from '../../../contract/content.ts'
+import type { Message } from '../../../contract/content.ts'
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
+import { partsWithTexts, textsOfParts } from '../../../contract/library/part-texts.ts'
 import { asOwner } from '../../../contract/owner-scope.ts'
 import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
+import type { Position, Secret } from '../../../text/found-credentials.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
 import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
@@ -19,6 +21,7 @@ import { createRetitled } from './retitled.ts'
 import { idOfEntry } from './views.ts'
 
 type Tags = Awaited<ReturnType<FacetLookup['tags']>>
+type Credentials = { positions: ReadonlyMap<number, Position[]>; secrets: Secret[] }
 
 const FILTERS_BYTES = 8 * 1024 * 1024
 const HEADS_BYTES = 8 * 1024 * 1024
@@ -29,11 +32,13 @@ export function createHitResolver(
   facets: FacetLookup,
   accountAt: (id: number) => AccountRef,
   generation: () => number,
+  credentialsOf?: (library: Library, shown: VisibleConversation) => Promise<Credentials | undefined>,
 ): MatchSource {
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
   const heads = createCache<{ generation: number; shown: VisibleConversation }>(HEADS_BYTES)
   const tagLists = createCache<{ generation: number; tags: Tags }>(FILTERS_BYTES)
+  const found = createCache<{ shown: VisibleConversation; credentials: Credentials }>(HEADS_BYTES)
   const retitled = createRetitled(library, generation)
 
   /** Local ids matching a query, cached until the next commit because search-as-you-type repeats filters. */
@@ -74,6 +79,20 @@ export function createHitResolver(
       heads.set(`${account.id}/${row.id}`, { generation: now, shown }, { size: 1000 + 3 * (row.head?.length ?? 0) })
     }
     return visible
+  }
+
+  async function cachedCredentials(shown: VisibleConversation): Promise<Credentials | undefined> {
+    const key = `${shown.account.id}/${shown.row.id}`
+    const cached = found.get(key)
+    if (cached?.shown === shown) return cached.credentials
+    const credentials = await credentialsOf?.(library, shown)
+    if (!credentials) return undefined
+    const size = credentials.secrets.reduce(
+      (sum, { within }) => sum + 100 + within.length,
+      1000 + 50 * credentials.positions.size,
+    )
+    found.set(key, { shown, credentials }, { size })
+    return credentials
   }
 
   async function title(shown: VisibleConversation, ordinal: number, role: number): Promise<MatchedDocument | undefined> {
@@ -150,6 +169,16 @@ export function createHitResolver(
       return rows.map(({ id, updated }) => ({ conversation: id, time: Math.floor(updated / 1000) }))
     },
     retitled: (account) => retitled(accountAt(account)),
+    async credentials(account, places) {
+      const known = new Map<number, Credentials | undefined>()
+      const locals = new Set(places.map(({ conversation }) => conversation))
+      for (const [local, shown] of await conversations(accountAt(account), locals))
+        known.set(local, await cachedCredentials(shown))
+      return places.map(({ conversation, ordinal, role }) => {
+        const all = known.get(conversation)
+        return all && { secrets: all.secrets, positions: isMessageRole(role) ? all.positions.get(ordinal) : undefined }
+      })
+    },
     async documents(account, places) {
       const owner = accountAt(account)
       const visible = await conversations(owner, new Set(places.map(({ conversation }) => conversation)))
@@ -179,35 +208,8 @@ const aboutOf = ({ id, head, source }: VisibleConversation): MatchedDocument['co
   source,
 })
 
-/** The fields of parts that are searched. */
-const TEXT_FIELDS = ['title', 'name', 'summary', 'text'] as const
-
-/** JSON is read with its keys, because a key such as `password` is often the only sign of a credential. */
-function wholeTextsOf(message: Message) {
-  const fields = message.parts.flatMap((part, at) => {
-    const json = part.type === 'tool-call' ? { input: part.input } : part.type === 'unknown' ? { raw: part.raw } : {}
-    return [
-      ...TEXT_FIELDS.flatMap((name) =>
-        Reflect.get(part, name) ? { at, name, text: `${Reflect.get(part, name)}`, isJson: false } : [],
-      ),
-      ...Object.entries<Json>(json).map(([name, value]) => ({ at, name, text: JSON.stringify(value), isJson: true })),
-    ]
-  })
-  return {
-    texts: fields.map(({ text }) => text),
-    textFrom(changed: readonly string[]): string {
-      const parts = message.parts.map((part) => ({ ...part }))
-      for (const [n, { at, name, text, isJson }] of fields.entries()) {
-        const now = changed[n] ?? ''
-        if (now !== text) Object.assign(parts[at] ?? {}, { [name]: isJson ? JSON.parse(now) : now })
-      }
-      return searchTextOf({ ...message, parts })
-    },
-  }
-}
-
 /** The messages above `entry`, oldest first. Results of parallel calls may be messages of their own, so one is not enough. */
-async function messagesBefore(library: Library, shown: VisibleConversation, entry: TreeEntry): Promise<Message[]> {
+export async function messagesBefore(library: Library, shown: VisibleConversation, entry: TreeEntry): Promise<Message[]> {
   const indexed = await library.indexed(shown)
   const entries: TreeEntry[] = []
   for (let { parent } = entry; parent && entries.length < EARLIER_MESSAGES; parent = entries[0]?.parent ?? null) {
@@ -227,7 +229,10 @@ function messageDocument(library: Library, shown: VisibleConversation, entry: Tr
     role: entry.role,
     time: entry.time ?? null,
     text: searchTextOf(message),
-    whole: () => wholeTextsOf(message),
+    whole: () => ({
+      texts: textsOfParts(message.parts),
+      textFrom: (changed) => searchTextOf({ ...message, parts: partsWithTexts(message.parts, changed) }),
+    }),
     exchange: { message, earlier: () => messagesBefore(library, shown, entry) },
     unitWith(excerpt): UnitId {
       if (entry.units === 1) return unitIdOf(id, 0)

@@ -1,0 +1,116 @@
+/** Credentials that were found while the node was idle. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createCache } from '../../node-core/base/cache/index.ts'
+import { HOUR } from '../../node-core/contract/durations.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { FACTS_COLLECTION, type StoredCredentials } from '../../node-core/library/sessions/stored-credentials.ts'
+import { idleTimers } from '../kit/nodes/idle-timers.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
+
+const home = mkdtempSync(join(tmpdir(), 'vivim-home-'))
+const { after, runIdleWork } = idleTimers()
+const clock = { now: () => Date.now() + HOUR, monotonic: () => performance.now() }
+const ada = await socialNode({ handle: 'ada', home, after, clock })
+afterAll(async () => {
+  await ada.close()
+  rmSync(home, { recursive: true })
+  expect(ada.errors).toEqual([])
+})
+
+const tool = async (name: 'search' | 'read_conversation' | 'list_conversations', input: object): Promise<string> =>
+  JSON.stringify(await ada.call('assistant.call', { name: 'test', tool: name, input: { ...input } }))
+const bash = (command: string, result: string) => ({ name: 'Bash', input: { command }, result })
+
+type Row = { id: number; version: number; credentials?: StoredCredentials; facts?: { conversation: string } }
+const cache = createCache<Row>(ada.context, {
+  name: FACTS_COLLECTION,
+  time: ({ id, version }) => version * 2 ** 31 + id,
+  limits: () => ({ items: 1000, bytes: 1e9 }),
+})
+const rows = async (): Promise<Row[]> => (await cache.list(ada.did, { limit: 1000 })).items
+const rowWith = async (secret: string) =>
+  (await rows()).find(({ credentials }) => credentials?.secrets.some(({ within }) => within.includes(secret)))
+
+describe.each([
+  { state: 'the stored result is outdated', word: 'quince42tart', topic: 'gannet', isCurrent: false },
+  { state: 'its result is stored', word: 'damson77flan', topic: 'petrel', isCurrent: true },
+])('a word that a later turn shows to be a secret, when $state,', ({ word, topic, isCurrent }) => {
+  let conversation: ConversationId
+  const everything = async (): Promise<string[]> => [
+    await tool('search', { query: topic }),
+    await tool('list_conversations', { limit: 20 }),
+    await tool('read_conversation', { conversation }),
+    await tool('read_conversation', { conversation, overview: true }),
+  ]
+  beforeAll(async () => {
+    const session = claudeSession(home)
+    for (let turn = 0; turn < 6; turn++) session.turn(`Does ${word} suit the ${topic}?`, `The ${topic} accepts ${word} now.`)
+    conversation = await session.importInto(ada)
+    await ada.call('notes.create', { target: conversation, text: `A ${topic} likes ${word} best` })
+    await runIdleWork(ada)
+    for (const answer of [...(await everything()), await tool('search', { query: word })]) expect(answer).toContain(word)
+    session.turn('Show the settings', 'Read.', bash('cat .env', `DB_PASSWORD=${word}`))
+    await session.importInto(ada)
+    if (isCurrent) await runIdleWork(ada)
+    expect((await rowWith(word)) !== undefined).toBe(isCurrent)
+  })
+
+  it('is hidden everywhere in that session', async () => {
+    for (const answer of await everything()) {
+      expect(answer).toContain(`Does [redacted secret] suit the ${topic}`)
+      expect(answer).not.toContain(word)
+    }
+  })
+
+  it.each([
+    (guess: string) => guess,
+    (guess: string) => `${guess.slice(0, 8)}*`,
+    (guess: string) => `${guess}x`,
+    (guess: string) => `${topic} -${guess}`,
+    (guess: string) => `"accepts ${guess}"`,
+  ])('is not confirmed by guess %#', async (queryWith) => {
+    expect(await tool('search', { query: queryWith(word) })).toBe(await tool('search', { query: queryWith('medlar19cake') }))
+  })
+})
+
+async function scanned(...turn: Parameters<ReturnType<typeof claudeSession>['turn']>): Promise<ConversationId> {
+  const session = claudeSession(home)
+  session.turn(...turn)
+  const conversation = await session.importInto(ada)
+  await runIdleWork(ada)
+  return conversation
+}
+
+it('removes the half of a token that a title holds', async () => {
+  const token = ['ghp', 'Zk3Vb8Nw2Qx7Lm4Rt9Yc5Hd1Jf6Sg0PaEuXo'].join('_')
+  await scanned(`Deploy:${'x'.repeat(50)},${token} please`, 'Looking.')
+  expect(await rowWith(token)).toBeDefined()
+  expect(await tool('list_conversations', { limit: 20 })).not.toContain(token.slice(4, 10))
+})
+
+it('applies stored positions instead of reading the text again', async () => {
+  const conversation = await scanned('Show it', 'Fulmar and skua agree.', bash('cat .env', 'DB_PASSWORD=sloe55jelly'))
+  const row = await rowWith('sloe55jelly')
+  if (!row?.credentials) throw new Error('Nothing is stored.')
+  for (const own of row.credentials.positions.values()) own.length = 0
+  await cache.put(ada.did, `${row.id}/credentials`, row)
+  expect(await tool('read_conversation', { conversation })).toContain('sloe55jelly')
+  expect(await tool('search', { query: 'sloe55jelly' })).toContain(conversation)
+})
+
+it('stores a session’s summary before any call needs it', async () => {
+  const conversation = await scanned('Count the terns', 'Seven.')
+  expect((await rows()).map(({ facts }) => facts?.conversation)).toContain(conversation)
+})
+
+it('erases the result with its conversation', async () => {
+  const conversation = await scanned('Show it', 'Read.', bash('cat .env', 'DB_PASSWORD=rowan31pie'))
+  expect(await rowWith('rowan31pie')).toBeDefined()
+  await ada.call('conversations.delete', { conversation })
+  await ada.node.idle()
+  expect(await rowWith('rowan31pie')).toBeUndefined()
+})
