@@ -110,9 +110,11 @@ export const socialFeatures = networkFeatures
     ) {
       const { createSharing } = await import('../social/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
+      const { scoped } = await import('../library/conversations/index.ts')
       const { createIdentities } = await import('./identities.ts')
       const { createProjectLinks } = await import('../social/projects/links.ts')
       return createSharing(context, {
+        versionOf: async (call, id) => (await library.library.find(scoped(context.accountOf, call), id)).row.version,
         identityOf: createIdentities(context),
         delivery,
         reconcile,

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { textOf } from '../../node-core/contract/social/post.ts'
 import { replyStatement, threadRequest } from '../../node-core/social/feed/messages.ts'
 import { image } from '../compat/scenario.ts'
@@ -49,6 +49,35 @@ async function shared(first: string, more: object = {}, author = ada) {
   }
   return { id, session, conversation, add }
 }
+
+const compared = (share: string) => ada.call('shares.preview-update', { share, nameModel: 'skip' })
+
+it('answers for an unchanged conversation as a whole comparison does, with fewer reads', async () => {
+  const { id } = await shared(`The key is ${KEY}.`)
+  const { reader } = ada.context
+  const reads = [vi.spyOn(reader, 'get'), vi.spyOn(reader, 'all')]
+  const count = (): number => reads.reduce((sum, { mock }) => sum + mock.calls.length, 0)
+  const quick = await compared(id)
+  const quickReads = count()
+  const whole = await ada.call('shares.preview-update', { share: id, nameModel: 'skip', keep: [] })
+  expect(quickReads).toBeLessThan((count() - quickReads) / 2)
+  for (const spy of reads) spy.mockRestore()
+  expect(quick).toEqual(whole)
+})
+
+it('compares the text again after a new turn', async () => {
+  const { id, session } = await shared('The moon.')
+  session.turn('Only the moon?', 'The sun too.')
+  await session.importInto(ada)
+  expect([await compared(id), await compared(id)]).toMatchObject([{ turns: 1 }, { turns: 1 }])
+})
+
+it('compares the text again after a new word to hide', async () => {
+  const { id } = await shared('Ask Zorblatt.')
+  await ada.call('shares.set-words', { words: ['Zorblatt'] })
+  expect(await compared(id)).toMatchObject({ removed: [{ text: 'Ask Zorblatt.' }] })
+  await ada.call('shares.set-words', { words: [] })
+})
 
 it('adds turns to the same post, keeps its replies, likes and redactions, and sends only what is new', async () => {
   const { id, session } = await shared(`Acme asked. ${LONG}`, { redact: ['Acme'] })

@@ -1,7 +1,7 @@
 import type { ContextWith } from '../../base/feature.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { FindOutdatedShares } from '../../contract/api/library/imports.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { ReadNames } from '../../library/redaction/index.ts'
 import type { FindSession } from '../../library/sessions/index.ts'
@@ -14,12 +14,13 @@ import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { ProjectLinks } from '../projects/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
-import type { LibraryReads } from './content/select.ts'
+import type { AccountCall, LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
 import type { IncompleteShares } from './incomplete.ts'
 import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
 import type { Additions } from './updates/additions.ts'
+import type { Unchanged } from './updates/unchanged.ts'
 
 export interface SharingServices {
   delivery: Pick<
@@ -61,6 +62,8 @@ export interface SharingServices {
   onImportReport(find: FindOutdatedShares): void
   /** Repairs the conversations of these items now, if an earlier release stored them and their turn has not come. */
   repairSessions(account: Did, items?: readonly string[]): Promise<void>
+  /** Differs whenever the conversation has changed. Error: `not-found`. */
+  versionOf(call: AccountCall, conversation: ConversationId): Promise<number>
   findSession: FindSession
   projectLinks: ProjectLinks
   posts: StoredPosts
@@ -70,6 +73,7 @@ export interface SharingServices {
 
 /** Shared by the modules of this feature. */
 export interface SharingDeps extends SharingServices {
+  unchanged: Unchanged
   context: ContextWith<
     | 'accounts'
     | 'after'

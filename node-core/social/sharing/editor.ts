@@ -73,6 +73,7 @@ export async function snapshotOf(
   requireNamesRead({ nameModel })
   if (content.units.length + content.attachments.length === 0 && !content.comment)
     throw new VivimError('bad-request', 'There is nothing to share.')
+  await deps.unchanged.note(account, id, prepared)
   // Without the earlier text, readers drop the quotations of it.
   const before = old && (await wholeOf(open, account, id, old).catch(ignoreErrors()))
   const highlight = chooseHighlight(prepared, given, before)

@@ -19,6 +19,7 @@ import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import { summaryUnits } from './content/summary.ts'
+import { versionOfSource } from './content/version.ts'
 import type { SharingDeps } from './deps.ts'
 import { type OpenPackage, readBlob } from './packages.ts'
 import { type Snapshot, type StoredShare, shares } from './store.ts'
@@ -73,7 +74,10 @@ export async function prepare(
 ): Promise<
   Composed &
     Pick<Snapshot, 'source' | 'selection'> &
-    Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood' | 'messageIds'>
+    Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood' | 'messageIds'> & {
+      /** Set if the content was selected from the conversation as it is now. */
+      version?: string | undefined
+    }
 > {
   const source = { ...old?.source, ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
@@ -84,6 +88,8 @@ export async function prepare(
   const pinned = selectsAgain ? undefined : old?.selection
   const after = old?.selection.pastEnd ? old.selection.end : undefined
   await deps.repairSessions(call.account, source.items)
+  // Read first, so that a change during the selection outdates it.
+  const version = pinned ? undefined : await versionOfSource(deps, call, source).catch(ignoreErrors('not-found'))
   const selected = await selectUnits(deps.library, call, source, after)
   const notUnderstood = await notUnderstoodIn(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
@@ -113,6 +119,7 @@ export async function prepare(
   const count = new Set(shared.flatMap(({ id, file }) => (file ? [] : id))).size + attached
   return {
     ...composed,
+    version,
     selection: {
       count: units.length,
       hash,

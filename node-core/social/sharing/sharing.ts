@@ -38,6 +38,7 @@ import { consentRequests, progresses, shares } from './store.ts'
 import type { Sharing } from './types.ts'
 import { createAdditions } from './updates/additions.ts'
 import { createUpdates } from './updates/handlers.ts'
+import { createUnchanged } from './updates/unchanged.ts'
 import { visiblePost } from './visible.ts'
 import { withinScope } from './within-scope.ts'
 
@@ -49,7 +50,15 @@ export function createSharing(
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
   const incomplete = createIncompleteShares(context)
-  const base: SharingDeps = { context, ...services, announce, additions, incomplete, readers: createReaders(context) }
+  const base: SharingDeps = {
+    context,
+    ...services,
+    announce,
+    additions,
+    incomplete,
+    readers: createReaders(context),
+    unchanged: createUnchanged(context),
+  }
   const stopping = new AbortController()
   const openPackage = createPackageReader(base, stopping.signal)
   const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }

@@ -14,7 +14,7 @@ import type { Publish } from '../publisher.ts'
 import { sentTo } from '../recipients.ts'
 import { type StoredShare, shares } from '../store.ts'
 import { createFollower } from './following.ts'
-import { prepareUpdate, type Update, updatable } from './update.ts'
+import { isPlainComparison, prepareUpdate, previewIfUnchanged, type Update, updatable } from './update.ts'
 
 export function createUpdates(
   deps: SharingDeps,
@@ -47,7 +47,8 @@ export function createUpdates(
       async 'shares.preview-update'({ share: id, refresh, ...choices }, call) {
         if (refresh) await refreshSource(call, id)
         const share = await find(call.account, id)
-        const { preview } = await prepareUpdate(deps, open, call, share, choices)
+        const unchanged = isPlainComparison(choices) ? await previewIfUnchanged(deps, call, share) : undefined
+        const preview = unchanged ?? (await prepareUpdate(deps, open, call, share, choices)).preview
         const stakeholders = share.stakeholders.map(async ({ id: who, reason }) => {
           const person = await deps.people.person(call.account, who)
           return { who: person.handle, reason, person, reachable: true }

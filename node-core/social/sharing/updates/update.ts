@@ -10,7 +10,8 @@ import { decoded } from '../../../contract/method.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
-import type { AccountCall } from '../content/select.ts'
+import { type AccountCall, requireShareable } from '../content/select.ts'
+import { versionOfSource } from '../content/version.ts'
 import type { SharingDeps } from '../deps.ts'
 import { saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
@@ -75,6 +76,48 @@ function markedIn({ content, marked = [] }: Pick<UpdatePreview, 'content' | 'mar
   })
 }
 
+/** Whether the request only compares, by the rules alone. */
+export const isPlainComparison = ({ nameModel, ...others }: UpdateChoices): boolean =>
+  nameModel === 'skip' && Object.values(others).every((value) => value === undefined)
+
+const reasonsIn = (needsReview: Partial<Record<PauseReason, boolean>>): PauseReason[] =>
+  (Object.keys(needsReview) as PauseReason[]).filter((reason) => needsReview[reason])
+
+/** These hold for every update of the share. */
+const standingReasons = ({ stakeholders, policy }: StoredShare) => ({
+  consent: stakeholders.length > 0,
+  audience: policy.public || policy.link,
+})
+
+/** The empty preview, if nothing has changed since the share was made or last compared. */
+export async function previewIfUnchanged(
+  deps: SharingDeps,
+  call: AccountCall,
+  share: StoredShare,
+): Promise<Update['preview'] | undefined> {
+  const { source, digest, content } = updatable(share).snapshot
+  const totals = await deps.unchanged.totals(call.account, share.id, {
+    digest,
+    version: await versionOfSource(deps, call, source),
+  })
+  if (!totals) return undefined
+  await requireShareable(deps.library, call, source.items)
+  return {
+    ...totals,
+    content: { units: [], attachments: content.attachments, model: content.model },
+    redactions: [],
+    uncertain: [],
+    otherWords: [],
+    marked: [],
+    files: [],
+    removed: [],
+    turns: 0,
+    messages: 0,
+    removedTurns: 0,
+    reasons: reasonsIn(standingReasons(share)),
+  }
+}
+
 /** Errors: `conflict`, `not-found` if the conversation is gone, and `too-large`. */
 export async function prepareUpdate(
   deps: SharingDeps,
@@ -131,8 +174,7 @@ export async function prepareUpdate(
     uncertain: uncertain.length > 0 || isFull.uncertain || whyUnread(prepared.nameModel) !== undefined,
     file: files.length > 0,
     changed: !isExtension,
-    consent: share.stakeholders.length > 0,
-    audience: policy.public || policy.link,
+    ...standingReasons(share),
     'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
   const { digest, omitted, parts, content, nameModel, otherLanguage, moreWords } = prepared
@@ -143,6 +185,9 @@ export async function prepareUpdate(
     .toLowerCase()
   const isInUpdate = ({ id, text, applied }: (typeof prepared.otherWords)[number]): boolean =>
     applied ? !!choices.accept?.includes(id) : addedText.includes(text.normalize().toLowerCase())
+  // Saving also notes that the user has seen what was not understood.
+  const isEmpty = added.length + removed.length === 0 && !needsReview['not-understood']
+  if (isEmpty && isPlainComparison(choices)) await deps.unchanged.note(account, id, prepared)
   return {
     preview: {
       content: { units: added, attachments: content.attachments, model: content.model },
@@ -163,10 +208,9 @@ export async function prepareUpdate(
       turns: countTurns(added),
       messages: countMessages(added),
       removedTurns: countTurns(removed),
-      reasons: (Object.keys(needsReview) as PauseReason[]).filter((reason) => needsReview[reason]),
+      reasons: reasonsIn(needsReview),
     },
-    // Saving also notes that the user has seen what was not understood.
-    isEmpty: added.length + removed.length === 0 && !needsReview['not-understood'],
+    isEmpty,
     async save() {
       const taken = await snapshotOf(deps, open, account, share, prepared, {}, policy.public ? undefined : GROWING_EXCERPT_BYTES)
       const { snapshot } = taken
