@@ -17,6 +17,7 @@ import type { RelatedInput, Vector } from '../library/search/index.ts'
 import { doctorHandlers } from '../operations/admin/doctor.ts'
 import { type ChecksContext, createDamageChecks, type DamageChecks } from '../operations/damage/checks.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import type { PostEngine } from '../social/search/post-index.ts'
 import { createLock } from '../util/lock.ts'
 import { createProjectGrouping, type ProjectsContext } from './projects.ts'
 import { readWholeBlob } from './storage/files.ts'
@@ -131,8 +132,15 @@ export async function createLibraryFeature(
   const closed = new Set<number>()
   let vectorChanges = 0
   const revision = (): string => `${generation()}/${vectorChanges}`
+  const postEngine: PostEngine = {
+    change: (account, change) => writer.changePostIndex(account, change),
+    merge: (account, purge) => writer.mergeSearch(account, purge, 'posts'),
+    shrink: () => writer.shrink(),
+    rank: (account, ...asked) => searcher.posts(accountOf(account), ...asked),
+  }
   return {
     library,
+    postEngine,
     projects,
     damage,
     tasks: [damage, projects],

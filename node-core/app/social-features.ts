@@ -1,9 +1,10 @@
 /** The social features, which follow those of the network. `features.ts` has the whole list. */
 
 import type { Did } from '../contract/ids.ts'
+import { postIndexMigration } from '../library/search/posts/tables.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
 import { reconcileMigration } from '../social/reconcile/tables.ts'
-import { postVectorsMigration, socialSearchMigration } from '../social/search/tables.ts'
+import { postRowsMigration, postVectorsMigration, socialSearchMigration } from '../social/search/tables.ts'
 import { networkFeatures } from './network-features.ts'
 
 export const socialFeatures = networkFeatures
@@ -190,22 +191,22 @@ export const socialFeatures = networkFeatures
   })
   .add('socialSearch', {
     hosted: ['related'],
-    tables: { 18: socialSearchMigration, 24: postVectorsMigration },
+    tables: { 18: socialSearchMigration, 24: postVectorsMigration, 26: postIndexMigration + postRowsMigration },
     async create(context, { library, librarySearch, meaning, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
-      const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
       return createSocialSearch(context, {
-        sources,
+        sources: [contactSearchSource(people), messages.searchSource],
+        ofPosts: { sources: feed.searchSources, engine: library.postEngine, people },
         searchLibrary: librarySearch.byWords,
         relatedInLibrary: async (...asked) => await library.related(...asked, await meaning.isInstalled()),
       })
     },
   })
   .add('postsByMeaning', {
-    async create(context, { meaning, socialSearch: { handlers, indexer } }) {
-      indexer.onPosts(meaning.wake)
-      meaning.addSource(async () => (await import('../social/search/post-vectors.ts')).postVectors(context, indexer))
+    async create(context, { meaning, socialSearch: { handlers, posts } }) {
+      posts.index.onPosts(meaning.wake)
+      meaning.addSource(async () => (await import('../social/search/post-vectors.ts')).postVectors(context, posts))
       return { handlers: { 'search.find': meaning.extend(handlers['search.find']) } }
     },
   })

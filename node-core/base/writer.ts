@@ -1,4 +1,5 @@
 /** The interface to the writer thread, which holds the only read-write database connection. */
+
 import type { KeyObject } from 'node:crypto'
 import type { EventType } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
@@ -6,6 +7,7 @@ import type { EventOrigin, Outcome } from '../log/accept/accept.ts'
 import type { IncomingEvent } from '../log/accept/check.ts'
 import type { Appended, Change } from '../log/append.ts'
 import type { SealedChunk } from '../log/encoding/chunk.ts'
+import type { PostIndexChange } from '../ports/documents.ts'
 import type { Query, Statement, StatementResult, StorageStats } from '../ports/storage.ts'
 import type { OpenAccount } from './accounts.ts'
 
@@ -75,7 +77,8 @@ export interface Writer {
   /** Reindexes some conversations that an older version indexed. Returns false if there are none. */
   reindexSearch(account: number): Promise<boolean>
   /** Runs one search index merge step. Returns false if none is needed. */
-  mergeSearch(account: number, purge: boolean): Promise<boolean>
+  mergeSearch(account: number, purge: boolean, index?: 'posts'): Promise<boolean>
+  changePostIndex(account: number, change: PostIndexChange): Promise<void>
   facts(): Promise<StorageStats>
   shrink(): Promise<void>
   copyTo(path: string): Promise<void>

@@ -1,5 +1,5 @@
 /** The write side of the search index. Runs inside the caller's transaction. */
-import type { Transaction } from './storage.ts'
+import type { Query, Transaction } from './storage.ts'
 
 /**
  * Document kinds in addition to the message roles (0 to 3). `toolUse` and `mostlyToolUse` are assistant messages that
@@ -30,4 +30,13 @@ export interface Documents {
   insert(tx: Transaction, account: number, prepared: PreparedDocuments): Promise<void>
   remove(tx: Transaction, account: number, conversation: number, ordinals: readonly number[] | 'all'): Promise<void>
   clear(tx: Transaction, account: number): Promise<void>
+}
+
+/** One transaction on the index of posts. A post's number stands for a conversation, and each passage is a document. */
+export interface PostIndexChange {
+  clear?: boolean
+  removed?: readonly number[]
+  /** Their numbers must count up from the index's version. */
+  added?: readonly SearchDocument[]
+  queries?: readonly Query[]
 }

@@ -96,6 +96,12 @@ export interface StatementResult {
 
 /**
  * The tables that no copy of the store holds. Ratchet secrets would keep old messages readable, and a restore would reuse their
- * keys. Vectors reveal their text, and are made again.
+ * keys. Vectors reveal their text, and the index of posts may still hold a revoked one's words. Both are made again.
  */
-export const neverCopied: readonly string[] = ['mls_session', 'conversation_vector', 'record_vector', 'cached_vector']
+export const neverCopied: readonly string[] = [
+  'mls_session',
+  'conversation_vector',
+  'record_vector',
+  'cached_vector',
+  ...['document', 'state', 'segment', 'block', 'deleted'].map((name) => `post_search_${name}`),
+]

@@ -229,7 +229,7 @@ describe('a node’s database, read without the encryption keys', () => {
       for (const row of rows) {
         const value = row[column]
         if (!(value instanceof Uint8Array)) continue
-        const nonce = `${row['account']}/${table === 'search_block'}/${keyOf(value.subarray(0, 16))}`
+        const nonce = `${row['account']}/${table.endsWith('search_block')}/${keyOf(value.subarray(0, 16))}`
         if (nonces.has(nonce)) leaks.push(`${table}.${column}: a nonce was used twice`)
         nonces.add(nonce)
         for (const byte of value.subarray(4)) counts[byte] = (counts[byte] ?? 0) + 1

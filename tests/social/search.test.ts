@@ -22,7 +22,10 @@ afterAll(async () => {
 const kinds = async (q: string, scope: SearchScope = 'all') =>
   (await bo.call('search.find', { q, in: scope })).items.map(({ kind }) => kind)
 const rows = (table: string) =>
-  bo.context.reader.all<{ terms: Uint8Array; body: Uint8Array }>(`SELECT terms, body FROM ${table} WHERE terms IS NOT NULL`, [])
+  bo.context.reader.all<{ terms: Uint8Array; body: Uint8Array | null }>(
+    `SELECT terms, body FROM ${table} WHERE terms IS NOT NULL`,
+    [],
+  )
 async function share(text: string, policy: object) {
   const { id: conversation } = await ada.call('library.capture', { text })
   const { id } = await ada.call('shares.create', { items: [conversation], policy })
@@ -38,9 +41,10 @@ it('finds words in a long private post and in its reply, until the author revoke
   await expect.poll(async () => (await kinds('estuary', 'posts')).sort()).toEqual(['post', 'reply'])
   expect(await kinds('"the estuary"')).toEqual(['post'])
   expect(await kinds('"estuary the"')).toEqual([])
-  expect(await kinds('estuar -tides')).toEqual([])
+  expect(await kinds('estu -tides')).toEqual([])
   expect(await kinds('estuary -tides')).toEqual(['reply'])
-  for (const { terms, body } of await rows('record_text')) expect(Buffer.concat([terms, body]).includes('estuary')).toBe(false)
+  for (const { terms, body } of await rows('record_text'))
+    expect(Buffer.concat([terms, body ?? terms]).includes('estuary')).toBe(false)
 
   await ada.call('shares.revoke', { share: id })
   await settled(ada, bo)
@@ -99,6 +103,13 @@ it('finds a chat message only by its new text after an edit, and not at all afte
   await ada.call('chats.delete-message', { chat, message, everyone: true })
   await settled(ada, bo)
   expect(await kinds('tea')).toEqual([])
+})
+
+it('limits a search to one chat', async () => {
+  const group = (await bo.call('chats.create', { name: 'Garden', members: [ada.did] })).id
+  for (const one of [chat, group]) await bo.say(one, 'Rhubarb')
+  expect((await bo.call('search.find', { q: 'rhubarb', chat: group })).items).toMatchObject([{ social: { chat: group } }])
+  await expect(bo.call('search.find', { q: 'rhubarb', chat, in: 'posts' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
 it('finds a contact by the start of a name', async () => {

@@ -40,10 +40,12 @@ export async function withDiskReserve(writer: Writer, directory: string): Promis
     refill: (...args) => unlessFull(() => writer.refill(...args)),
     write: (queries) => usingReserve(() => writer.write(queries)),
     shrink: () => usingReserve(() => writer.shrink()),
-    mergeSearch: async (account, purge) =>
+    changePostIndex: (account, change) =>
+      change.added ? writer.changePostIndex(account, change) : usingReserve(() => writer.changePostIndex(account, change)),
+    mergeSearch: async (account, purge, index) =>
       purge
-        ? await usingReserve(() => writer.mergeSearch(account, true))
-        : !isDiskFull(directory) && (await writer.mergeSearch(account, false)),
+        ? await usingReserve(() => writer.mergeSearch(account, true, index))
+        : !isDiskFull(directory) && (await writer.mergeSearch(account, false, index)),
     async close() {
       clearInterval(timer)
       await writer.close()

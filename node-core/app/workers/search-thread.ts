@@ -1,4 +1,5 @@
-/** Worker thread that answers library searches, with its own database connection and caches. */
+/** Worker thread that searches the library and the posts, with its own database connection and caches. */
+
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { createKeyring } from '../../account/identity/keyring.ts'
 import { systemRandom } from '../../adapters/clock.ts'
@@ -9,8 +10,11 @@ import type { FacetLookup } from '../../library/conversations/facets/facet-index
 import { createLibrary } from '../../library/conversations/reading/read.ts'
 import { createHitResolver } from '../../library/conversations/reading/search-results.ts'
 import { createFind, type FindInput, type FindOutput } from '../../library/search/find.ts'
+import type { List, ReadTexts } from '../../library/search/index.ts'
 import { createSearchIndexes } from '../../library/search/indexes.ts'
 import { createStoredVectors } from '../../library/search/meaning/stored.ts'
+import { type PostQuery, rankPosts } from '../../library/search/posts/rank.ts'
+import { postReader } from '../../library/search/posts/tables.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
 import { storedCredentials } from '../../library/sessions/stored-credentials.ts'
 import { collect } from '../../util/collect.ts'
@@ -31,6 +35,7 @@ export interface SearchThread {
   /** `generation` is the store's. `id` names the search for `cancel`. */
   find(id: number, account: number, input: FindInput, generation: number): Promise<FindOutput>
   related(id: number, account: number, input: RelatedInput, generation: number): Promise<RelatedOutput>
+  posts(id: number, account: number, input: PostQuery & { withoutSecrets: boolean }, generation: number): Promise<List>
   cancel(id: number): Promise<void>
   /** Clears the caches. */
   release(): Promise<void>
@@ -42,6 +47,10 @@ export interface SearchThread {
 export interface SearchHost extends FacetLookup {
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }
+export interface PassageHost {
+  /** Reads passages of posts for the search with this id. */
+  readPassages(id: number, hits: Parameters<ReadTexts>[0]): ReturnType<ReadTexts>
+}
 
 /** Cache sizes in bytes: decrypted trees and chunks, and index blocks. */
 const CACHE_BYTES = { opened: 48 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
@@ -49,7 +58,7 @@ const CACHE_BYTES = { opened: 48 * 1024 * 1024, index: 16 * 1024 * 1024 } as con
 const { dataDirectory, shared } = workerData as SearchData
 const port = parentPort as MessagePort
 const reader = await openReader(dataDirectory, shared)
-const host = connect<SearchHost>(port)
+const host = connect<SearchHost & PassageHost>(port)
 const keyring = createKeyring(systemRandom)
 const library = createLibrary({
   reader,
@@ -59,6 +68,7 @@ const library = createLibrary({
   grouping: () => Promise.reject(new VivimError('internal', 'The search thread asks the main thread about projects.')),
 })
 const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
+const postIndexes = createSearchIndexes(postReader(reader), keyring.searchSealer, CACHE_BYTES.index)
 let newest = 0
 const vectors = createStoredVectors(reader, keyring.keysOf)
 const deps = {
@@ -68,13 +78,13 @@ const deps = {
 }
 const running = new Map<number, AbortController>()
 
-function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSignal) => Promise<Out>) {
+function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSignal, id: number) => Promise<Out>) {
   return async (id: number, account: number, input: In, generation: number): Promise<Out> => {
     newest = generation
     const cancelling = new AbortController()
     running.set(id, cancelling)
     try {
-      return await work(account, input, cancelling.signal)
+      return await work(account, input, cancelling.signal, id)
     } finally {
       running.delete(id)
     }
@@ -84,6 +94,7 @@ function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSi
 async function release(): Promise<void> {
   library.release()
   indexes.release()
+  postIndexes.release()
   vectors.release()
 }
 
@@ -91,14 +102,19 @@ expose(port, {
   async open(account) {
     keyring.open(account)
     indexes.forget(account.id)
+    postIndexes.forget(account.id)
   },
   async forget(account) {
     keyring.close(account)
     vectors.release()
     indexes.forget(account)
+    postIndexes.forget(account)
   },
   find: cancellable(createFind(deps)),
   related: cancellable(createFindRelated(deps)),
+  posts: cancellable((account, { withoutSecrets, ...query }, signal, id) =>
+    rankPosts(postIndexes.of(account), query, withoutSecrets ? (hits) => host.readPassages(id, hits) : undefined, signal),
+  ),
   async cancel(id) {
     running.get(id)?.abort(new VivimError('cancelled'))
   },

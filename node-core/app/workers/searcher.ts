@@ -3,10 +3,10 @@ import { Worker } from 'node:worker_threads'
 import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FindInput, FindOutput } from '../../library/search/find.ts'
-import type { RelatedInput, RelatedOutput } from '../../library/search/index.ts'
+import type { List, PostQuery, ReadTexts, RelatedInput, RelatedOutput } from '../../library/search/index.ts'
 import { connect, expose } from '../../util/rpc.ts'
 import { threadEntry } from './entry.ts'
-import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'
+import type { PassageHost, SearchData, SearchHost, SearchThread } from './search-thread.ts'
 
 /** After this long without a search, the thread drops its caches. */
 const IDLE_MS = 30_000
@@ -28,6 +28,8 @@ export interface Searcher {
   find(account: OpenAccount, input: FindInput, signal: AbortSignal): Promise<FindOutput>
   /** Like `find`. */
   related(account: OpenAccount, input: RelatedInput, signal: AbortSignal): Promise<RelatedOutput>
+  /** Like `find`. With `read`, words inside credentials match nothing. */
+  posts(account: OpenAccount, query: PostQuery, read: ReadTexts | undefined, signal: AbortSignal): Promise<List>
   /** Drops an account's keys from the thread. */
   forget(account: number): void
   /** Clears the thread's caches. */
@@ -52,6 +54,8 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
   let stopped = false
   let running = 0
   let searches = 0
+  const readers = new Map<number, ReadTexts>()
+  const passages: PassageHost = { readPassages: async (id, hits) => (await readers.get(id)?.(hits)) ?? [] }
 
   function start(): Started {
     const worker = new Worker(threadEntry('search-thread'), {
@@ -64,7 +68,7 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
     worker.once('exit', () => {
       if (started?.worker === worker) started = undefined
     })
-    expose(worker, host)
+    expose(worker, { ...host, ...passages })
     return { worker, thread: connect<SearchThread>(worker, exited), accounts: new Map() }
   }
 
@@ -105,6 +109,12 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
     find: (account, input, signal) => run(account, signal, (thread, id) => thread.find(id, account.id, input, generation())),
     related: (account, input, signal) =>
       run(account, signal, (thread, id) => thread.related(id, account.id, input, generation())),
+    posts: (account, query, read, signal) =>
+      run(account, signal, (thread, id) => {
+        if (read) readers.set(id, read)
+        const input = { ...query, withoutSecrets: read !== undefined }
+        return thread.posts(id, account.id, input, generation()).finally(() => readers.delete(id))
+      }),
     forget(account) {
       if (started?.accounts.delete(account)) started.thread.forget(account).catch(ignore)
     },

@@ -9,6 +9,8 @@ import { libraryProjection } from '../../library/conversations/projection/projec
 import { reindexStep } from '../../library/conversations/projection/upgrade.ts'
 import { documentIndex } from '../../library/search/document-index.ts'
 import { mergeOnce } from '../../library/search/merge/merge.ts'
+import { postStorage } from '../../library/search/posts/tables.ts'
+import { changePostIndex } from '../../library/search/posts/write.ts'
 import { createAccept } from '../../log/accept/accept.ts'
 import { type Change, type ChangedRecord, createLog, type PreparedChange } from '../../log/append.ts'
 import { restoreEvent } from '../../log/damage/events.ts'
@@ -205,8 +207,16 @@ export function createWriter(deps: WriterDeps): Writer {
     },
     reindexSearch: (account) =>
       storage.transaction((tx) => reindexStep({ keysOf: keyring.keysOf, documents, readBlob }, tx, keyring.get(account))),
-    mergeSearch: (account, purge) =>
-      mergeOnce(storage, account, keyring.searchSealer(account), random, { purge }, stopping.signal),
+    mergeSearch: (account, purge, index) =>
+      mergeOnce(
+        index ? postStorage(storage) : storage,
+        account,
+        keyring.searchSealer(account),
+        random,
+        { purge },
+        stopping.signal,
+      ),
+    changePostIndex: (account, change) => changePostIndex(storage, account, keyring.searchSealer(account), random, change),
     facts: () => storage.facts(),
     shrink: () => storage.shrink(stopping.signal),
     copyTo: (path) => storage.copyTo(path, stopping.signal),

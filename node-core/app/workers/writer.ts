@@ -126,7 +126,7 @@ const methods = {
     mayOpen.resolve()
     await opened
   },
-  mergeSearch: async (account: number, purge: boolean) => (await opened).mergeSearch(account, purge).finally(freeBuffers),
+  mergeSearch: async (...merge: Parameters<Writer['mergeSearch']>) => (await opened).mergeSearch(...merge).finally(freeBuffers),
   resume: async (accounts?: readonly number[]) => resume(accounts),
   /** `append` for an importer, whose changes come from `v8.serialize`. */
   appendSerialized: async (account: number, changes: Uint8Array) =>

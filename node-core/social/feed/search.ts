@@ -1,57 +1,40 @@
 /** Makes posts and replies searchable. */
 
 import type { Did } from '../../contract/ids.ts'
-import { type StoredPost, textOf } from '../../contract/social/post.ts'
-import type { SearchSource } from '../search/index.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { PostSource } from '../search/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { isReply, loggedResponses, type Response } from './responses.ts'
 import { storedContent } from './stored-content.ts'
-import { lists, loggedPosts, type TimelineEntry } from './timeline.ts'
+import { loggedPosts, type TimelineEntry } from './timeline.ts'
 
-export function feedSearchSources(deps: FeedDeps): SearchSource[] {
+export function feedSearchSources(deps: FeedDeps): PostSource[] {
   const { context, people, timeline, responses } = deps
   async function visiblePost(account: Did, id: string): Promise<StoredPost | undefined> {
     const post = await timeline.find(account, id)
     return post && !(await people.isHidden(account, post.author)) ? post : undefined
   }
 
-  async function postsIn(account: Did, circles: readonly string[], reusable: boolean): Promise<string[]> {
-    const ids: string[] = []
-    for (const circle of circles) {
-      let cursor: string | undefined
-      do {
-        const rows = await timeline.scan(account, lists.circle(circle), cursor, 200)
-        for (const post of rows.flatMap(({ entry }) => entry?.post ?? []))
-          if (!reusable || post.author === account || (post.permissions.save && !post.limited)) ids.push(post.id)
-        cursor = rows.at(-1)?.next ?? undefined
-      } while (cursor)
-    }
-    return ids
-  }
-
-  async function repliesTo(account: Did, posts: readonly string[]): Promise<string[]> {
-    const ids: string[] = []
-    for (const post of posts) ids.push(...(await responses.replies(account, post)).map(({ id }) => id))
-    return ids
-  }
-
-  const posts: SearchSource<TimelineEntry> = {
+  const posts: PostSource<TimelineEntry> = {
     kind: 'post',
     collection: loggedPosts,
-    cached: true,
-    async document(account, { value: { post, at } }) {
-      const whole = await storedContent(deps, account, post)
-      return { id: post.id, time: Math.min(post.published, at), text: textOf(whole ?? post.content), partial: !whole }
-    },
-    inCircles: postsIn,
-    async isSuggestible(account, id) {
-      const post = await visiblePost(account, id)
-      if (!post || post.author === account || post.limited || post.content.warning) return false
-      return post.content.units.length > 0 || post.truncated === true
-    },
-    async units(account, id) {
-      const post = await visiblePost(account, id)
-      return (post && (await storedContent(deps, account, post))?.units) ?? []
+    async document(account, { post, at }, isCached) {
+      const { id, author, revision, circle, expires, limited, content } = post
+      // The cache's limits bound the index too, as long as it holds only what the cache does.
+      const whole = isCached ? content : await storedContent(deps, account, post)
+      const facts = {
+        id,
+        author,
+        revision,
+        time: Math.min(post.published, at),
+        ...(circle && { circle: circle.id }),
+        ...(expires !== undefined && { expires }),
+        ...(content.quote && { quotes: content.quote.id }),
+        isReusable: author === account || (post.permissions.save && !limited),
+        isSuggestible:
+          author !== account && !limited && !content.warning && (content.units.length > 0 || post.truncated === true),
+      }
+      return { facts, content: whole ?? content, partial: !whole }
     },
     async view(account, id) {
       const post = await visiblePost(account, id)
@@ -66,16 +49,15 @@ export function feedSearchSources(deps: FeedDeps): SearchSource[] {
       )
     },
   }
-  const replies: SearchSource<Response> = {
+  const replies: PostSource<Response> = {
     kind: 'reply',
     collection: loggedResponses,
-    cached: true,
-    document: (_, { value }) =>
-      isReply(value)
-        ? { id: value.id, time: Math.min(value.body.published, context.clock.now()), text: value.body.text }
-        : undefined,
-    repliesTo,
-    inCircles: async (account, circles, reusable) => await repliesTo(account, await postsIn(account, circles, reusable)),
+    async document(_, reply) {
+      if (!isReply(reply)) return undefined
+      const { id, author, revision, post, body } = reply
+      const time = Math.min(body.published, context.clock.now())
+      return { facts: { id, author, revision, time, post: post.id }, content: { comment: body.text, units: [] } }
+    },
     async view(account, id) {
       const reply = await responses.get(account, id)
       const post =

@@ -4,7 +4,7 @@ import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
-import type { SearchSource } from '../search/index.ts'
+import type { PostSource } from '../search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
 export interface PostListener {
@@ -43,7 +43,7 @@ export interface Decision {
 }
 
 export interface Feed {
-  readonly searchSources: readonly SearchSource[]
+  readonly searchSources: readonly PostSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
   locate(account: Did, idOrUrl: string): Promise<Located | undefined>
   /** The author of the stored post or reply with this Fediverse object id, in one query. */

@@ -1,20 +1,15 @@
-/** Finds one page of posts, replies, chat messages or people. */
+/** Finds one page of chat messages or people. */
 import { setImmediate } from 'node:timers/promises'
-import { NEAREST_AFTER_EXACT, type search } from '../../contract/api/library/search.ts'
+import { NEAREST_AFTER_EXACT } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Input, Output } from '../../contract/method.ts'
-import { bareSecrets } from '../../library/redaction/index.ts'
 import { type Clause, matchesText, parseQuery, type Query, snippet } from '../../library/search/index.ts'
 import type { RemoveCredentials } from '../../ports/search-results.ts'
-import { findWork, splitWorkQuery, wordsOf } from '../../text/tools/work.ts'
-import type { Indexer } from './indexer.ts'
+import type { Asked, Hit, Page } from './pages.ts'
 import { type Ranking, rankingsFor } from './rank.ts'
 import type { SearchSource } from './source.ts'
-import type { Indexed } from './store.ts'
 import { termsLeftOf } from './terms.ts'
+import type { IndexedWords, WordIndex } from './word-index.ts'
 
-type Find = (typeof search)['search.find']
-export type Hit = Output<Find>['items'][number]
 /** A hit's place in the order: its rank, its time and its id. */
 export type Place = readonly [rank: number, time: number, id: string]
 
@@ -29,8 +24,8 @@ const PLACE_ID_LENGTH = 100
 const compare = (a: Place, b: Place): number => b[0] - a[0] || b[1] - a[1] || (a[2] < b[2] ? -1 : a[2] > b[2] ? 1 : 0)
 
 interface Candidate {
-  document: Indexed
-  group: Map<string, Indexed>
+  document: IndexedWords
+  group: Map<unknown, IndexedWords>
   terms: string
 }
 
@@ -39,26 +34,8 @@ interface Scored extends Candidate {
   place: Place
 }
 
-/** The documents within the input's dates and circles. */
-export async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input: Input<Find>): Promise<Candidate[]> {
-  const { from = 0, to = Infinity, circle, reusable = false } = input
-  const allowed = new Map<SearchSource, Set<string>>()
-  const candidates: Candidate[] = []
-  for (const group of groups)
-    for (const document of group.values()) {
-      const { source } = document.part
-      if (circle && !allowed.has(source)) allowed.set(source, new Set(await source.inCircles?.(account, circle, reusable)))
-      if (document.time >= from && document.time < to && (allowed.get(source)?.has(document.id) ?? true))
-        candidates.push({ document, group, terms: document.terms })
-    }
-  return candidates
-}
-
 /** A document's terms outside credentials. */
-const visibleTerms = new WeakMap<Indexed, string>()
-
-export const bareIn = async (account: Did, { part, id }: Indexed): Promise<string[]> =>
-  bareSecrets((await part.source.units?.(account, id)) ?? [])
+const visibleTerms = new WeakMap<IndexedWords, string>()
 
 /** Takes the words inside credentials from each candidate that the query reaches. */
 async function hideSecrets(account: Did, candidates: Candidate[], typed: Query, remove: RemoveCredentials): Promise<void> {
@@ -72,8 +49,8 @@ async function hideSecrets(account: Did, candidates: Candidate[], typed: Query, 
     if (rankings.all.scoreOf(terms) === 0 && !loose?.scoreOf(terms)) continue
     if (!visibleTerms.has(document)) {
       await setImmediate()
-      const text = (await document.part.text(account, document)) ?? ''
-      const [redacted = ''] = await remove([text], await bareIn(account, document))
+      const text = (await document.part.body(account, document)) ?? ''
+      const [redacted = ''] = await remove([text])
       visibleTerms.set(document, text && redacted === text ? terms : termsLeftOf(text, redacted))
     }
     candidate.terms = visibleTerms.get(document) ?? ''
@@ -81,31 +58,30 @@ async function hideSecrets(account: Did, candidates: Candidate[], typed: Query, 
 }
 
 /** With `input.nearest`, documents that have some of the words follow those that have all. */
-export async function findSocial(
-  { indexer, remove }: { indexer: Indexer; remove: RemoveCredentials },
+export async function findByWords(
+  { index, remove }: { index: WordIndex; remove: RemoveCredentials },
   account: Did,
   kinds: readonly SearchSource['kind'][],
-  input: Input<Find>,
+  input: Asked,
   after: Place | undefined,
-) {
-  const { conditions, rest } = splitWorkQuery(input.q)
-  const { groups, indexing } = await indexer.documents(account, kinds)
-  const candidates = await candidatesOf(account, groups, input)
-  const typed = parseQuery([...conditions.map(wordsOf), rest].join(' '), { lastIsPrefix: input.prefix, forms: true })
+): Promise<Page<Place>> {
+  const { from = 0, to = Infinity, chat } = input
+  const { groups, indexing } = await index.documents(account, ({ kind }) => kinds.includes(kind))
+  const candidates: Candidate[] = []
+  for (const group of groups) {
+    const inChat = chat === undefined ? undefined : await group.values().next().value?.part.inGroup(account, chat)
+    for (const document of group.values())
+      if (document.time >= from && document.time < to && (inChat?.has(document.row) ?? true))
+        candidates.push({ document, group, terms: document.terms })
+  }
+  const typed = parseQuery(input.q, { lastIsPrefix: input.prefix, forms: true })
   if (input.withoutSecrets) await hideSecrets(account, candidates, typed, remove)
   const rankings = await rankingsFor(
     typed,
     candidates.map(({ terms }) => terms),
   )
-  const visible = async (document: Indexed, text: string | undefined): Promise<string | undefined> =>
-    text && input.withoutSecrets ? (await remove([text], await bareIn(account, document)))[0] : text
-
-  /** The text for the snippet, if the document satisfies the conditions. */
-  async function workIn(document: Indexed): Promise<string | undefined> {
-    const units = (await document.part.source.units?.(account, document.id)) ?? []
-    const found = conditions.map((condition) => findWork(units, condition))
-    return found.includes(undefined) ? undefined : await visible(document, found[0]?.text)
-  }
+  const visible = async (text: string | undefined): Promise<string | undefined> =>
+    text && input.withoutSecrets ? (await remove([text]))[0] : text
 
   const scoredBy = (scoreOf: Ranking['scoreOf']): Scored[] =>
     candidates.flatMap((candidate) => {
@@ -127,25 +103,21 @@ export async function findSocial(
       if ((hits.length + rejected) % HITS_PER_STEP === 0) await setImmediate()
       last = place
       const { part, id, time } = document
-      const text = await visible(document, await part.text(account, document))
+      const text = await visible(await part.body(account, document))
       if (text === undefined && group.get(id) === document) group.delete(id)
       const has = (clause: Clause): boolean => matchesText(text ?? '', clause)
       const matches = (nearest ? query.required.some(has) : query.required.every(has)) && !query.excluded.some(has)
-      const shown = matches && conditions.length > 0 ? await workIn(document) : text
-      const social = matches && shown && (await part.source.view(account, id))
+      const social = matches && text && (await part.source.view(account, id))
       if (!social) {
         rejected++
         continue
       }
-      const { text: excerpt, marks } = snippet(shown, query)
-      // Removing secrets moves the text.
-      const at = part.source.kind === 'post' && !input.withoutSecrets ? (text?.indexOf(excerpt) ?? -1) : -1
-      const found = at >= 0 && { found: marks.map(([from, to]): [number, number] => [at + from, at + to]) }
-      const title = (await visible(document, social.title ?? undefined)) ?? null
+      const { text: excerpt, marks } = snippet(text, query)
+      const title = (await visible(social.title ?? undefined)) ?? null
       const hit = {
         conversation: null,
         kind: part.source.kind,
-        social: { ...social, title, ...found },
+        social: { ...social, title },
         role: null,
         time: time || null,
         score,
@@ -156,7 +128,7 @@ export async function findSocial(
   }
 
   const exact = await pageOf(scoredBy(rankings.all.scoreOf), rankings.all, false)
-  const loose = input.nearest && !exact.more && conditions.length === 0 ? await rankings.nearest() : undefined
+  const loose = input.nearest && !exact.more ? await rankings.nearest() : undefined
   if (!loose) return exact
   if (exact.total === 0) return await pageOf(scoredBy(loose.scoreOf), loose, true)
   // A negative rank puts these after every exact hit, so that one cursor serves both lists.

@@ -1,2 +1,2 @@
 /** Search of posts, replies, chat messages and people. */
-export type { SearchSource } from './source.ts'
+export type { PostSource, SearchSource } from './source.ts'

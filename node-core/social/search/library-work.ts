@@ -7,7 +7,7 @@ import { decoded, type Handler, type Handlers, type Output } from '../../contrac
 import { parseQuery, snippet } from '../../library/search/index.ts'
 import type { RemoveCredentials } from '../../ports/search-results.ts'
 import { findWork, splitWorkQuery, wordsOf } from '../../text/tools/work.ts'
-import type { Hit } from './find.ts'
+import type { Hit } from './pages.ts'
 
 type LibraryReads = Pick<Handlers<Api>, 'search.find' | 'conversations.units'>
 type Find = Handler<Api['search.find']>

@@ -4,38 +4,40 @@ import type { ContextWith } from '../../base/feature.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
-import { removeCredentials } from '../../library/redaction/index.ts'
 import {
   closeTo,
   embeddedText,
   MAX_CLOSE,
   openVector,
   type SearchedSource,
-  snippet,
   type Vector,
   vectorOf,
 } from '../../library/search/index.ts'
 import { sealCell } from '../../log/cells.ts'
-import { bareIn, candidatesOf, type Hit } from './find.ts'
-import type { Indexer } from './indexer.ts'
+import { hitOf, type Posts } from './find-posts.ts'
+import type { Hit } from './pages.ts'
+import { SEPARATOR } from './passages.ts'
 import { hasLibraryFilter } from './social-search.ts'
-import type { IndexPart } from './store.ts'
+import type { IndexedPost } from './source.ts'
 
 /** In the log and in the cache each. Strangers can fill the cache, and each post costs a fifth of a second. */
 const NEWEST_POSTS = 2000
 const BATCH = 20
-const CHARACTERS_CHECKED = 20_000
+const CHARACTERS_READ = 20_000
 
 interface Cell {
   id: string
   vector: Uint8Array
 }
 
-export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'storage'>, indexer: Indexer): SearchedSource {
-  const parts = indexer.parts.filter(({ source }) => source.kind === 'post')
+export function postVectors(
+  { accountOf, keysOf, reader, writer }: ContextWith<'storage'>,
+  { index, texts }: Posts,
+): SearchedSource {
+  const parts = index.parts.filter(({ source }) => source.kind === 'post')
   const loaded = new LRUCache<Did, Map<string, Vector>>({ max: 8, ttl: 10 * MINUTE, ttlAutopurge: true })
   const placeOf = (account: Did): string => `post_vector/${account}`
-  const newest = (account: Did, { table, key, source }: IndexPart) => ({
+  const newest = (account: Did, { table, key, source }: IndexedPost['part']) => ({
     sql: `FROM (SELECT ${key}, sort, terms FROM ${table}_text WHERE account = ? AND collection = ? AND terms IS NOT NULL
       ORDER BY sort DESC LIMIT ${NEWEST_POSTS}) t LEFT JOIN ${table}_vector v ON v.account = ? AND v.${key} = t.${key}`,
     parameters: [accountOf(account).id, source.collection.name, accountOf(account).id],
@@ -57,7 +59,7 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
     return vectors
   }
 
-  const pendingIn = async (account: Did, part: IndexPart): ReturnType<SearchedSource['pending']> => {
+  const pendingIn = async (account: Did, part: IndexedPost['part']): ReturnType<SearchedSource['pending']> => {
     const { table, key } = part
     const { sql, parameters } = newest(account, part)
     const rows = await reader.all<{ key: number | Uint8Array; terms: Uint8Array }>(
@@ -65,10 +67,10 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
       parameters,
     )
     return rows.map((row) => async (embed) => {
-      const document = part.documentOf(account, row)
-      const start = (document && (await part.text(account, document)))?.slice(0, CHARACTERS_CHECKED)
-      const checked = document && start ? await removeCredentials([start], await bareIn(account, document)) : []
-      const cell: Cell = { id: document?.id ?? '', vector: await embed(embeddedText(checked)) }
+      const head = part.openHead(account, row.terms)
+      const passages = head && (await texts.shown(account, { ...head, part, row: row.key }, true))
+      const start = passages?.join(SEPARATOR).slice(0, CHARACTERS_READ)
+      const cell: Cell = { id: head?.id ?? '', vector: await embed(embeddedText(start ? [start] : [])) }
       const { id } = accountOf(account)
       // The post may have been replaced or deleted meanwhile. Then nothing is stored.
       const insert = `INSERT INTO ${table}_vector (account, ${key}, sealed)
@@ -103,27 +105,15 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
     forget: (account) => void loaded.delete(account),
     async closeTo({ account, scope }, query, input) {
       const [vectors, closed] = [await vectorsOf(account), await closedPosts(scope)]
-      const { groups } = await indexer.documents(account, ['post'])
-      const posts = (await candidatesOf(account, groups, input)).flatMap(({ document }) => {
-        const vector = vectors.get(document.id)
-        return vector && !closed.has(document.id) ? { document, vector } : []
+      const posts = (await index.select(account, { ...input, closed })).documents.flatMap((post) => {
+        const vector = vectors.get(post.id)
+        return vector ? { post, vector } : []
       })
       const hits: Hit[] = []
       for (const { item, cosine } of closeTo(query, posts)) {
-        const { part, id, time } = item.document
-        const [text, social] = [await part.text(account, item.document), await part.source.view(account, id)]
-        if (!text || !social) continue
-        const own = [social.title ?? '', text]
-        const [title, shown = ''] = input.withoutSecrets
-          ? await removeCredentials(own, await bareIn(account, item.document))
-          : own
-        const start = snippet(shown.slice(0, CHARACTERS_CHECKED), { required: [], excluded: [] })
-        const about = { conversation: null, kind: 'post', role: null, time: time || null, score: cosine } as const
-        if (
-          hits.push({ ...about, social: { ...social, title: title || null }, snippet: { text: start.text, marks: [] } }) ===
-          MAX_CLOSE
-        )
-          break
+        const start = { post: item.post, thread: item.post, query: { required: [], excluded: [] } }
+        const hit = await hitOf(texts, account, start, input.withoutSecrets)
+        if (hit && hits.push({ ...hit, score: cosine }) === MAX_CLOSE) break
       }
       return hits
     },

@@ -4,11 +4,12 @@ import { MAX_RELATED, type Related, type related } from '../../contract/api/soci
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
-import type { Scope } from '../../contract/scope.ts'
+import { closedPosts } from '../../contract/scope.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
-import { endsOf, type RelatedInput, type RelatedOutput } from '../../library/search/index.ts'
-import type { Indexer } from './indexer.ts'
-import type { Indexed } from './store.ts'
+import { endsOf, type RelatedInput, type RelatedOutput, talk } from '../../library/search/index.ts'
+import type { Posts } from './find-posts.ts'
+import { SEPARATOR } from './passages.ts'
+import type { IndexedPost } from './source.ts'
 
 type Asked = Omit<RelatedInput, 'open'>
 export type RelatedInLibrary = (call: ScopedCall, input: Asked, signal: AbortSignal) => Promise<RelatedOutput>
@@ -21,33 +22,26 @@ const WORDS_ASKED = 12
 const MIN_WORDS = 3
 
 export function relatedHandler(
-  indexerFor: (scope: Scope) => Promise<Indexer>,
+  { index, texts: postTexts }: Posts,
   inLibrary: RelatedInLibrary,
 ): Handler<(typeof related)['related.list']> {
-  const postsOf = async ({ account, scope }: ScopedCall): Promise<Indexed[]> =>
-    (await (await indexerFor(scope)).documents(account, ['post'])).groups.flatMap((group) => [...group.values()])
+  /** The posts that may be suggested or have suggestions now. */
+  const postsOf = async ({ account, scope }: ScopedCall): Promise<IndexedPost[]> =>
+    (await index.select(account, { closed: await closedPosts(scope) })).documents.filter(({ isSuggestible }) => isSuggestible)
 
-  /** A post that may be suggested or have suggestions now. */
-  async function read(account: Did, document: Indexed) {
-    const { part, id } = document
-    const view = (await part.source.isSuggestible?.(account, id)) && (await part.source.view(account, id))
-    const text = view && (await part.text(account, document))
-    return view && text ? { view, text: endsOf(text), time: document.time || null } : undefined
+  async function read(account: Did, post: IndexedPost) {
+    const view = await post.part.source.view(account, post.id)
+    const text = view && (await postTexts.shown(account, post))?.join(SEPARATOR)
+    return view && text ? { view, text: endsOf(text), time: post.time || null } : undefined
   }
 
   async function postsLike(call: ScopedCall, input: Asked, { words }: RelatedOutput, signal: AbortSignal): Promise<Scored[]> {
-    const asked = words.slice(0, WORDS_ASKED).map(({ word, weight }) => ({ term: ` ${word} `, weight }))
-    const considered = (await postsOf(call))
-      .flatMap((document) => {
-        const shared = asked.filter(({ term }) => document.terms.includes(term))
-        // A long post has many words by chance.
-        const weight = shared.reduce((sum, one) => sum + one.weight, 0) / Math.log(100 + document.terms.length)
-        return shared.length >= MIN_WORDS ? { document, weight } : []
-      })
-      .sort((a, b) => b.weight - a.weight)
+    const asked = words.slice(0, WORDS_ASKED).map(({ word }) => `"${word}"`)
+    const query = { q: asked.join(' '), prefix: false, nearest: true, roles: talk, limit: POSTS_CONSIDERED }
+    const { hits } = await index.repairing(call.account, async () => index.rank({ ...call, signal }, await postsOf(call), query))
     const posts = []
-    for (const { document } of considered.slice(0, POSTS_CONSIDERED)) {
-      const post = await read(call.account, document)
+    for (const { post: document, clauses = 0 } of hits) {
+      const post = asked.filter((_, at) => clauses & (1 << at)).length >= MIN_WORDS && (await read(call.account, document))
       if (post && posts.push(post) === POSTS_READ) break
     }
     if (posts.length === 0) return []

@@ -1,4 +1,4 @@
-/** Extends `search.find` beyond the library, and merges the two kinds of result. */
+/** Extends `search.find` beyond the library, and merges the results. */
 
 import { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
@@ -7,23 +7,23 @@ import type { related } from '../../contract/api/social/related.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'
-import { closedPosts, type Scope } from '../../contract/scope.ts'
 import { cachedRemoval } from '../../library/search/index.ts'
-import { findSocial, type Hit } from './find.ts'
-import { createIndexer, type Indexer } from './indexer.ts'
+import { splitWorkQuery } from '../../text/tools/work.ts'
+import { findByWords } from './find.ts'
+import { findPosts, type Posts } from './find-posts.ts'
+import { after, type Find, hitsOf, merge, noHits } from './pages.ts'
+import { createPostIndex } from './post-index.ts'
+import { createPostTexts } from './post-texts.ts'
 import { type RelatedInLibrary, relatedHandler } from './related.ts'
 import type { SearchSource } from './source.ts'
-import { withoutPosts } from './without-posts.ts'
+import { createWordIndex } from './word-index.ts'
 
-type Find = (typeof search)['search.find']
-
-const everything = ['post', 'reply', 'chat', 'person'] as const
 const kindsOf: Record<Exclude<SearchScope, 'library'>, readonly SearchSource['kind'][]> = {
-  posts: ['post', 'reply'],
+  posts: [],
   messages: ['chat'],
   people: ['person'],
-  social: everything,
-  all: everything,
+  social: ['chat', 'person'],
+  all: ['chat', 'person'],
 }
 const commonFields = new Set([
   'q',
@@ -36,6 +36,7 @@ const commonFields = new Set([
   'order',
   'cursor',
   'limit',
+  'chat',
   'circle',
   'reusable',
   'private',
@@ -51,6 +52,7 @@ export const hasLibraryFilter = (input: Input<Find>): boolean =>
 const position = z.object({
   library: z.string().nullish(),
   libraryTotal: z.number().optional(),
+  posts: z.int().min(0).optional(),
   social: z.tuple([z.number(), z.number(), z.string()]).readonly().optional(),
 })
 type Position = z.output<typeof position>
@@ -63,70 +65,52 @@ function parseCursor(cursor: string | undefined): Position {
   }
 }
 
-/** The two indexes' scores cannot be compared, so by rank their hits alternate. Nearest matches come last. */
-function merge(library: readonly Hit[], social: readonly Hit[], { order, limit }: Input<Find>): Hit[] {
-  const merged: Hit[] = []
-  for (let [a, b] = [0, 0]; merged.length < limit; ) {
-    const [first, second] = [library[a], social[b]]
-    const fromLibrary =
-      first && (!second || (!first.nearest && (order === 'newest' ? (first.time ?? 0) >= (second.time ?? 0) : a <= b)))
-    const next = fromLibrary ? library[a++] : social[b++]
-    if (!next) break
-    merged.push(next)
-  }
-  return merged
-}
-
 export function createSocialSearch(
-  context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
+  context: ContextWith<'accounts' | 'clock' | 'onCommit' | 'scheduler' | 'storage'>,
   {
     sources,
+    ofPosts,
     searchLibrary,
     relatedInLibrary,
   }: {
     sources: readonly SearchSource[]
+    ofPosts: Parameters<typeof createPostIndex>[1]
     searchLibrary: Handler<Find>
     relatedInLibrary: RelatedInLibrary
   },
-): Feature<typeof search & typeof related> & { indexer: Indexer } {
-  const indexer = createIndexer(context, sources)
-  const remove = cachedRemoval()
-
-  const visibleTo = async (scope: Scope): Promise<Indexer> => withoutPosts(indexer, sources, await closedPosts(scope))
+): Feature<typeof search & typeof related> & { posts: Posts } {
+  const words = { index: createWordIndex(context, sources), remove: cachedRemoval() }
+  const posts = { index: createPostIndex(context, ofPosts), texts: createPostTexts() }
 
   const find: Handler<Find> = async (given, call) => {
-    const { in: scope = given.circle ? 'posts' : 'library', ...input } = given
+    const { in: scope = given.circle ? 'posts' : given.chat ? 'messages' : 'library', ...input } = given
+    if (input.chat && scope !== 'messages') throw new VivimError('bad-request', 'Only messages can be searched by chat.')
     if ((input.circle && scope !== 'posts') || (input.reusable && !input.circle))
       throw new VivimError('bad-request', 'Only posts can be searched by circle, and `reusable` needs a circle.')
     if (scope === 'library' || (scope === 'all' && hasLibraryFilter(input))) return await searchLibrary(input, call)
     if (hasLibraryFilter(input)) throw new VivimError('bad-request', 'Only dates can filter posts, messages and people.')
     const start = parseCursor(input.cursor)
     // Beside the library, posts with only some of the words would crowd out its exact hits.
-    const nearest = input.nearest && scope !== 'all'
-    const visible = await visibleTo(call.scope)
-    const social = await findSocial(
-      { indexer: visible, remove },
-      call.account,
-      kindsOf[scope],
-      { ...input, nearest },
-      start.social,
-    )
+    const asked = { ...input, nearest: input.nearest && scope !== 'all' }
+    const hasWords = scope !== 'posts' && splitWorkQuery(input.q).conditions.length === 0
+    const hasPosts = scope !== 'messages' && scope !== 'people'
+    const [byWords, inPosts] = await Promise.all([
+      hasWords ? findByWords(words, call.account, kindsOf[scope], asked, start.social) : noHits,
+      hasPosts ? posts.index.repairing(call.account, () => findPosts(posts, call, asked, start.posts)) : noHits,
+    ])
+    const exactTotal = (byWords.nearest ? 0 : byWords.total) + (inPosts.nearest ? 0 : inPosts.total)
+    const socialTotal = exactTotal || byWords.total + inPosts.total
     async function libraryPage(limit: number) {
       if (scope !== 'all' || start.library === null) return { items: [], next: null, total: start.libraryTotal ?? 0 }
       const cursor = start.library as Cursor | undefined
       const page = await searchLibrary({ ...input, cursor, limit }, call)
       if (page instanceof Encoded) throw new TypeError('expected a plain page')
-      return page.nearest && social.total > 0 ? { items: page.items, next: page.next, total: 0 } : page
+      return page.nearest && socialTotal > 0 ? { items: page.items, next: page.next, total: 0 } : page
     }
     const library = await libraryPage(input.limit)
-    const items = merge(
-      library.items,
-      social.hits.map(({ hit }) => hit),
-      input,
-    )
-    const socialCount = items.filter((hit) => hit.social).length
-    const libraryCount = items.length - socialCount
-    const isWhole = socialCount === social.hits.length
+    const items = merge(library.items, merge(hitsOf(byWords), hitsOf(inPosts), input), input)
+    const libraryCount = items.filter((hit) => !hit.social).length
+    const [afterWords, afterPosts] = [after(byWords, start.social, items), after(inPosts, start.posts, items)]
     const next: Position = {
       // A library cursor exists only at the end of a page, so a page that was cut is requested again.
       library:
@@ -136,22 +120,23 @@ export function createSocialSearch(
             ? start.library
             : (await libraryPage(libraryCount)).next,
       libraryTotal: library.total,
-      social: isWhole ? social.last : (social.hits[socialCount - 1]?.place ?? start.social),
+      social: afterWords.last,
+      posts: afterPosts.last,
     }
-    const more = next.library !== null || social.more || !isWhole
+    const more = next.library !== null || afterWords.more || afterPosts.more
     return {
       items,
       next: more ? (Buffer.from(JSON.stringify(next)).toString('base64url') as Cursor) : null,
-      total: library.total + social.total,
+      total: library.total + socialTotal,
       ...('nearest' in library && { nearest: library.nearest }),
-      ...(social.nearest && social.total > 0 && { nearest: true as const }),
-      ...(social.indexing && { indexing: true as const }),
+      ...(exactTotal === 0 && socialTotal > 0 && { nearest: true as const }),
+      ...((byWords.indexing || inPosts.indexing) && { indexing: true as const }),
     }
   }
 
   return {
-    handlers: { 'search.find': find, 'related.list': relatedHandler(visibleTo, relatedInLibrary) },
-    tasks: [indexer.hooks],
-    indexer,
+    handlers: { 'search.find': find, 'related.list': relatedHandler(posts, relatedInLibrary) },
+    tasks: [words.index.hooks, posts.index.hooks],
+    posts,
   }
 }

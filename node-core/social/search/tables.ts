@@ -48,3 +48,14 @@ CREATE TABLE cached_vector (
   FOREIGN KEY (account, name) REFERENCES cached (account, name) ON DELETE CASCADE
 ) STRICT;
 `
+
+/** Moves posts and replies to their own index. Their rows are written again in the background. */
+export const postRowsMigration = `
+DELETE FROM record_text WHERE collection IN ('feed.post', 'feed.response');
+DELETE FROM cached_text;
+-- A post or reply has its number in post_search_document, its facts in terms, and no body.
+ALTER TABLE record_text ADD COLUMN number INTEGER;
+ALTER TABLE cached_text ADD COLUMN number INTEGER;
+CREATE INDEX record_text_by_number ON record_text (account, number) WHERE number IS NOT NULL;
+CREATE INDEX cached_text_by_number ON cached_text (account, number) WHERE number IS NOT NULL;
+`

@@ -60,7 +60,7 @@ export async function openedStore(data: string, passphraseFile: string): Promise
       const keys = openDataKeys(account, rows, createSecretKey(decodeBundle(stored).kek))
       for (const { table, column, type } of columnsOf(db)) {
         if (type !== 'BLOB' || ['data_key', 'account', 'invite_code', 'deleted_actor'].includes(table)) continue
-        const { keys: fitting } = table === 'search_block' ? keys.search : keys.store
+        const { keys: fitting } = table.endsWith('search_block') ? keys.search : keys.store
         for (const row of db.prepare<[number], Record<string, unknown>>(`SELECT * FROM ${table} WHERE account = ?`).iterate(id)) {
           const sealed = row[column]
           const plain = sealed instanceof Uint8Array ? decrypt(sealed, fitting) : undefined

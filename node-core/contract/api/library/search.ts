@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { MAX_PASTED, shortenedQuery } from '../../../text/long-query.ts'
+import { entityPattern } from '../../ids.ts'
 import { defineMethods } from '../../method.ts'
 import { circleId } from '../../social/ids.ts'
 import { person } from '../../social/person.ts'
@@ -34,6 +35,7 @@ const socialHit = z.object({
     .array(z.tuple([count, count]))
     .optional()
     .describe('For a post: the snippet’s marks within its whole text.'),
+  unit: count.optional().describe('For a post: the index of the unit at which the snippet’s passage starts.'),
   own: z.boolean().optional().describe('Whether you wrote the post or reply.'),
   title: z.string().nullable().describe('The title of the post, or the name of the chat.'),
   person: person.describe('The author, or the person who was found.'),
@@ -154,7 +156,9 @@ export const search = defineMethods({
       withoutSecrets: z
         .boolean()
         .optional()
-        .describe('Search as if credentials were not there. In the library, `total` then counts only as far as this page.'),
+        .describe(
+          'Search as if credentials were not there. In the library and in posts, `total` then counts only as far as this page.',
+        ),
       ...conversationFilters,
       kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
       role: z.array(role).max(4).optional().describe('Message roles to match.'),
@@ -163,6 +167,7 @@ export const search = defineMethods({
       inferred: z.boolean().optional(),
       import: importId.optional().describe('Only in conversations that this import brought or changed.'),
       conversation: conversationId.optional(),
+      chat: z.string().regex(entityPattern).optional().describe('Only the messages of this chat.'),
       circle: z.array(circleId).min(1).max(20).optional().describe('Only posts in these circles, and their replies.'),
       reusable: z.boolean().optional().describe('With `circle`: only your posts, and those that you may save.'),
       order: z.enum(['rank', 'newest']).default('rank'),

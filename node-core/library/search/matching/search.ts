@@ -37,6 +37,8 @@ export interface SearchOptions extends SearchFilter {
   after?: SearchAfter | undefined
   /** If given, words inside credentials match nothing. */
   read?: ReadTexts | undefined
+  /** Words outside `conversation` affect neither rarity nor the choice of typos. `read` implies it. */
+  isConfined?: boolean
 }
 
 export interface SearchResult {
@@ -114,9 +116,9 @@ export function searchIndex(parts: IndexDeps): SearchIndex {
   }
 }
 
-async function snapshotOf(set: SegmentSet, { read, conversation }: SearchOptions): Promise<Snapshot> {
+async function snapshotOf(set: SegmentSet, { read, isConfined, conversation }: SearchOptions): Promise<Snapshot> {
   const segments = await set.current()
-  return { segments, secrets: read && new SecretFilter(set, segments, read, conversation) }
+  return { segments, secrets: read || isConfined ? new SecretFilter(set, segments, read, conversation) : undefined }
 }
 
 interface Search extends Snapshot {
@@ -141,7 +143,7 @@ async function prepare(set: SegmentSet, query: Query, options: SearchOptions, si
   )
   for (const clause of [...required, ...excluded, ...runWords.map((word) => word.clause)]) await index.secrets?.audit(clause)
   // A short prefix has too many matches to read, and their number would tell whether a credential is among them.
-  const counted = required.map((clause) => !(index.secrets && hasPrefix(clause)))
+  const counted = required.map((clause) => !(options.read && hasPrefix(clause)))
   return { ...index, set, options, required, excluded, runWords, counted, workPolicy: pacer(signal) }
 }
 
@@ -177,7 +179,7 @@ async function searchMessages(search: Search): Promise<SearchResult> {
     const matches = scored.reduce((sum, { candidates }) => sum + candidates.count, 0)
     return { hits: best.slice(0, limit + 1).map(({ hit }) => hit), places: best, total: matches }
   })
-  return { hits: hits.slice(0, limit), more: hits.length > limit, estimatedTotal: search.secrets ? hits.length : total }
+  return { hits: hits.slice(0, limit), more: hits.length > limit, estimatedTotal: search.options.read ? hits.length : total }
 }
 
 async function searchConversations(search: Search, options: EntryOptions): Promise<ConversationResult> {
@@ -186,7 +188,7 @@ async function searchConversations(search: Search, options: EntryOptions): Promi
     entriesOf(await rankConversations(search, await scoreMessages(search)), search.required.length, { ...options, limit: most }),
   )
   const checked = entries.slice(0, limit + 1)
-  const total = search.secrets
+  const total = search.options.read
     ? complete > 0
       ? Math.max(1, checked.filter((entry) => entry.complete).length)
       : checked.length

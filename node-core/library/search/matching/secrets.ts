@@ -6,7 +6,8 @@
  * 2. Each hit is read. If it owes a match to a credential, the search runs again without that match. If the term may be a
  *    password, its other matches in the hit's conversation are read too, because one of them may label it.
  *
- * Documents outside the search's conversations match nothing, so their words have no effect either.
+ * Documents outside the search's conversations match nothing, so their words have no effect either. Without a way
+ * to read, only this rule applies.
  */
 import { codeLength } from '../segments/columns.ts'
 import { isDeleted } from '../segments/deletions.ts'
@@ -111,7 +112,7 @@ class PlaceMap<Value> {
 export class SecretFilter {
   readonly #set: SegmentSet
   readonly #segments: readonly OpenSegment[]
-  readonly #read: ReadTexts
+  readonly #read: ReadTexts | undefined
   readonly #allows: ((conversation: number) => boolean) | undefined
   readonly #masks = new Map<OpenSegment, Uint8Array>()
   /** The words and prefixes that enough documents are known to have outside credentials. */
@@ -125,7 +126,7 @@ export class SecretFilter {
   readonly #ofClause = new Map<ResolvedClause, PlaceMap<Words>>()
   readonly #ofHits = new PlaceMap<Words | undefined>()
 
-  constructor(set: SegmentSet, segments: readonly OpenSegment[], read: ReadTexts, allows?: (conversation: number) => boolean) {
+  constructor(set: SegmentSet, segments: readonly OpenSegment[], read?: ReadTexts, allows?: (conversation: number) => boolean) {
     this.#set = set
     this.#segments = segments
     this.#read = read
@@ -182,7 +183,7 @@ export class SecretFilter {
   async #wordsTogether(places: readonly Place[], leaf: ResolvedClause): Promise<(Words | undefined)[]> {
     const alone = await this.#wordsAt(places)
     const labelled = places.filter((_, at) => alone[at] && reachesRemoved(alone[at], leaf))
-    if (labelled.length === 0) return alone
+    if (labelled.length === 0 || !this.#read) return alone
     const context = await hitsAt(labelled.slice(0, MAX_CONTEXT))
     for (const [at, place] of places.entries()) {
       if (alone[at] && timesIn(alone[at], leaf) === 0) continue
@@ -194,6 +195,7 @@ export class SecretFilter {
 
   /** Call once for each clause before matching it. */
   async audit(clause: ResolvedClause): Promise<void> {
+    if (!this.#read) return
     const corrections = new PlaceMap<Words>()
     const leaves = leavesOf(clause)
     const inPhrases = leaves.flatMap((leaf) => (leaf.kind === 'phrase' ? leaf.parts : []))
@@ -272,6 +274,7 @@ export class SecretFilter {
 
   /** Undefined for a document without a credential. */
   async #wordsAt(places: readonly Place[]): Promise<(Words | undefined)[]> {
+    if (!this.#read) return places.map(() => undefined)
     const unknown = places.filter(
       ({ segment, document }) => !cleanDocuments.get(segment)?.has(document) && !this.#words.of(segment).has(document),
     )

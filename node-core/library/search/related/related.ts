@@ -30,7 +30,7 @@ export interface RelatedOutput {
 export type FindRelated = (account: number, input: RelatedInput, signal: AbortSignal) => Promise<RelatedOutput>
 
 /** Tool output says what an agent read, not what the conversation is about. */
-const talk = new Set([roles.indexOf('user'), roles.indexOf('assistant'), documentRoles.title])
+export const talk: ReadonlySet<number> = new Set([roles.indexOf('user'), roles.indexOf('assistant'), documentRoles.title])
 const WORDS_ASKED = 12
 /** Candidates by words alone, and by words and by meaning each if the subject has a vector. */
 const CANDIDATES = { alone: 8, each: 4 }
