@@ -36,7 +36,7 @@ export const socialFeatures = networkFeatures
     },
   })
   .add('people', {
-    hosted: ['profile', 'people', 'requests', 'reports'],
+    hosted: ['profile', 'people', 'requests'],
     create: async (context, { delivery, reconcile, notifications, profiles }) =>
       (await import('../social/people/people.ts')).createPeople(context, { delivery, reconcile, notifications, profiles }),
   })
@@ -186,6 +186,22 @@ export const socialFeatures = networkFeatures
         fediverse,
         timeline,
         library: library.library,
+      })
+    },
+  })
+  .add('moderation', {
+    hosted: ['reports.create', 'reports.list', 'reports.resolve'],
+    async create(context, { delivery, notifications, people, profiles, sharing, feed, timeline: { posts } }) {
+      const { createReports } = await import('../social/moderation/reports.ts')
+      return createReports({
+        context,
+        delivery,
+        notifications,
+        people,
+        findOther: profiles.directory.other,
+        sharing,
+        feed,
+        posts,
       })
     },
   })

@@ -37,6 +37,8 @@ export interface AccountHost {
   remove(did: Did): Promise<void>
   /** A one-time sign-in link (path and fragment) with every capability, for an open account. */
   link(did: Did): Promise<string>
+  /** In a cluster, the account that has the share with this id. */
+  ownerOf(id: string): Promise<Did | undefined>
   /**
    * Defines work on another account than the caller's. The returned function opens that account, or in a cluster runs the
    * work in the process that holds it. Input and output must be JSON values.

@@ -77,6 +77,7 @@ it('hides an account’s posts, replies, follow requests, abuse reports and noti
     other.call('feed.set-position', { id, index: 0 }),
     other.call('feed.delete-reply', { id: reply.id }),
     other.call('requests.accept', { id: request?.id ?? '' }),
+    other.call('feed.readers', { id }),
     other.call('reports.resolve', { id: report.id }),
   ]
   await Promise.all(attempts.map((attempt) => expect(attempt).rejects.toMatchObject({ code: 'not-found' })))

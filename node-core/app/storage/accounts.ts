@@ -209,6 +209,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
       await cluster?.aliases.rememberSecret(id, link)
       return link
     },
+    ownerOf: async (id) => await cluster?.aliases.find('id', id),
     task<Input, Output>(name: string, run: (account: OpenAccount, input: Input) => Promise<Output>) {
       tasks.set(name, run)
       return async (did: Did, input: Input) => {

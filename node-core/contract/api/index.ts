@@ -52,6 +52,7 @@ import { presence } from './social/presence.ts'
 import { push } from './social/push.ts'
 import { reconcile } from './social/reconcile.ts'
 import { related } from './social/related.ts'
+import { reports } from './social/reports.ts'
 import { shareInvites } from './social/share-invites.ts'
 import { shareUpdates } from './social/share-updates.ts'
 import { shares } from './social/shares.ts'
@@ -111,6 +112,7 @@ export const api = {
   ...notifications,
   ...push,
   ...people,
+  ...reports,
   ...presence,
   ...calls,
   ...feed,

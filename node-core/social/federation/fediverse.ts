@@ -5,6 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { RemoteProfile } from '../people/index.ts'
 import type { Reading, ReadingDeps } from './remote/reading.ts'
+import { actorUrl, parseUrl } from './urls.ts'
 
 export interface Fediverse {
   reading(): Promise<Reading>
@@ -15,6 +16,10 @@ export interface Fediverse {
   identify(account: Did, url: string): Promise<string>
   /** Fetches a public post from its origin. */
   post(account: Did, url: string): Promise<StoredPost>
+  /** Up to `limit` public posts from the first page of an actor's outbox. */
+  outbox(account: Did, actor: string, limit: number): Promise<StoredPost[]>
+  /** The ids of the posts there, for a VIVIM account. */
+  outboxIds(account: Did, origin: string, author: Did, limit: number): Promise<string[]>
 }
 
 export function createFediverse(context: ContextWith<'clock' | 'storage'>, delivery: ReadingDeps): Fediverse {
@@ -28,6 +33,11 @@ export function createFediverse(context: ContextWith<'clock' | 'storage'>, deliv
     addressHost: async (actor, handle) => (await import('./remote/address.ts')).addressHost(delivery.http, actor, handle),
     profile: async (account, actor) => (await reading()).profile(account, actor),
     post: async (account, url) => (await (await reading()).post(account, url)).post,
+    outbox: async (account, actor, limit) => (await reading()).outbox(account, actor, limit),
+    async outboxIds(account, origin, author, limit) {
+      const posts = await (await reading()).outbox(account, actorUrl(origin, author), limit)
+      return posts.flatMap(({ key }) => parseUrl(key)?.key ?? [])
+    },
     identify: async (account, url) => (await reading()).identify(account, url),
   }
 }

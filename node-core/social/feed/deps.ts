@@ -36,7 +36,11 @@ export interface FeedServices {
   sharing: Sharing
   library: Library
   timeline: Timeline
-  fediverse: { post(account: Did, url: string): Promise<StoredPost> }
+  fediverse: {
+    post(account: Did, url: string): Promise<StoredPost>
+    outbox(account: Did, actor: string, limit: number): Promise<StoredPost[]>
+    outboxIds(account: Did, origin: string, author: Did, limit: number): Promise<string[]>
+  }
 }
 export interface FeedDeps extends FeedServices {
   context: ContextWith<

@@ -21,6 +21,8 @@ import { createPages } from './pages.ts'
 import { publicQuotation } from './passages.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
+import { readersOf } from './readers.ts'
+import { createRecent } from './recent.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, mutedThreads, type ReactionKind } from './responses.ts'
@@ -52,6 +54,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   const threads = createThreads(deps, posts)
   const replies = createReplies(deps, posts, threads)
   const reactions = createReactions(deps, posts, threads)
+  const fetchRecent = createRecent(deps, posts)
   reconcileReplies(deps, posts, threads)
   catchUpThreads(deps, posts, threads)
   const views = createViews(deps)
@@ -208,6 +211,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     decideReply: replies.decide,
     undoReaction: (account, kind, id) => toggle(kind, false)({ id }, { account }),
     quotation: (account, reply) => publicQuotation(deps, account, reply),
+    deleteReply: replies.remove,
     deleteOwnReplies: replies.removeOwn,
     async publicReplies(account, id) {
       const shown = (await responses.replies(account, id)).filter(({ body }) => body.public)
@@ -269,6 +273,11 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
             await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key, written),
           ),
       ),
+      'feed.readers': ifOpen(async ({ id }, { account }) => ({
+        items: await readersOf(deps, account, (await posts.require(account, id, 'view')).post),
+        next: null,
+      })),
+      'feed.fetch-recent': async ({ person }, { account }) => ({ answered: await fetchRecent(account, person) }),
       'feed.delete-reply': ifOpen(async ({ id }, { account }) => {
         await replies.remove(account, id)
         return {}

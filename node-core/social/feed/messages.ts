@@ -122,3 +122,7 @@ export const threadRequest = defineRequest(
   z.object({ post: postId, have: z.array(z.tuple([postId, time])).max(2 * MAX_THREAD_REPLIES) }),
   threadUpdate.extend({ more: z.boolean() }).nullable(),
 )
+
+export const MAX_RECENT_POSTS = 20
+/** Asks for the ids of the recipient's latest public posts. @since 0.7.0 */
+export const recentRequest = defineRequest('feed.recent', 'public', z.object({}), z.array(postId).max(MAX_RECENT_POSTS))

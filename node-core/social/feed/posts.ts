@@ -170,6 +170,7 @@ export function createPosts(deps: FeedDeps) {
       }),
     put,
     remove,
+    isStale,
     forgetRemoval: removedRevisions.delete,
     listeners,
     mayMention,

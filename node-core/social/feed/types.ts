@@ -56,6 +56,7 @@ export interface Feed {
   undoReaction(account: Did, kind: 'like' | 'reshare', id: string): Promise<unknown>
   /** The passage of a public post that a reply quotes, as a Markdown quotation. */
   quotation(account: Did, reply: ReplyBody): Promise<Quotation | undefined>
+  deleteReply(account: Did, id: string): Promise<void>
   /** Deletes every reply that the account wrote, and tells its recipients. */
   deleteOwnReplies(account: Did): Promise<void>
   /** The public replies to one of the account's own posts, oldest first. */

@@ -122,7 +122,7 @@ export function createNotifications(
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {
-        if (notice.from === account || (await senders.isHidden(account, notice.from))) return
+        if (notice.from === account || (notice.kind !== 'takedown' && (await senders.isHidden(account, notice.from)))) return
         if (!(await isWanted(account, notice)) || (await stored.get(account, idOf(notice)))) return
         // Starts fetching an unknown sender's profile, while their node is known to be online.
         await senders.person(account, notice.from)

@@ -1,4 +1,4 @@
-/** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
+/** Profiles, follows, mutes, blocks, and requests from strangers. */
 
 export { DELIVERED, deliveryStateOf, WAITING } from './delivery-state.ts'
 export { unreachable } from './directory.ts'
@@ -16,4 +16,5 @@ export {
   unfollowMessage,
 } from './messages.ts'
 export type { RelationSteps } from './recovery.ts'
+export { hostOf } from './rules.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'

@@ -1,7 +1,7 @@
 /** The messages that carry profiles, follows, blocks and reports between accounts. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
-import { reportFields } from '../../contract/api/social/people.ts'
+import { reportFields } from '../../contract/api/social/reports.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { defineMessage, defineRequest, defineStatement } from '../../network/delivery/index.ts'
 
@@ -58,7 +58,7 @@ export const profileMessage = defineMessage('people.profile', 'public', remotePr
   stream: () => 'profile',
 })
 /** Reports an account or its posts. Addressed to the reported account, and shown to its node's operator. @since 0.1.0 */
-export const reportMessage = defineMessage('people.report', 'person', z.object(reportFields), { stream: () => 'report' })
+export const reportMessage = defineMessage('people.report', 'person', z.object({ ...reportFields, include: z.boolean().optional() }), { stream: () => 'report' })
 /** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. @since 0.1.0 */
 export const moveMessage = defineMessage('people.move', 'public', z.object({ target: actorId }))
 

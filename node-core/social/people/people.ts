@@ -15,7 +15,6 @@ import { createProfile, requireProfile } from './profile.ts'
 import type { Profiles } from './profiles.ts'
 import { type RelationSteps, recoverRelations } from './recovery.ts'
 import { relationHandlers } from './relations.ts'
-import { reportHandlers } from './reports.ts'
 import { createRequests } from './requests.ts'
 import { publicProfile } from './rules.ts'
 import type { People } from './types.ts'
@@ -121,7 +120,6 @@ export function createPeople(
         for (const listener of followListeners) await listener(call.account, input.who)
         return await relations['people.follow'](input, call)
       },
-      ...reportHandlers(deps, directory),
       'people.avatar': ({ person }, { account }) => media.avatar(account, person),
     },
   }

@@ -34,7 +34,11 @@ export function shareHandlers(
   deps: SharingDeps,
   open: OpenPackage,
   publish: Publish,
-): { handlers: Handlers<typeof methods>; view(account: Did, id: string): Promise<Share> } {
+): {
+  handlers: Handlers<typeof methods>
+  view(account: Did, id: string): Promise<Share>
+  revoke(account: Did, id: string): Promise<void>
+} {
   const { people } = deps
 
   async function find(account: Did, id: string): Promise<Access> {
@@ -104,6 +108,12 @@ export function shareHandlers(
     if (published) return viewOf(published)
     await publish(call.account)
     return viewOf(await find(call.account, id))
+  }
+
+  async function revoke(account: Did, id: string): Promise<void> {
+    await revokeShare(deps, account, id)
+    await publish(account)
+    await deps.invites.revokeFor(account, id)
   }
 
   const handlers: Handlers<typeof methods> = {
@@ -176,9 +186,7 @@ export function shareHandlers(
       return { blob: (await deps.context.blobs.put(account, Readable.from([image.bytes]))).id }
     },
     async 'shares.revoke'({ share }, { account }) {
-      await revokeShare(deps, account, share)
-      await publish(account)
-      await deps.invites.revokeFor(account, share)
+      await revoke(account, share)
       return {}
     },
     async 'shares.list'({ drafts, ...paging }, { account, scope }) {
@@ -219,5 +227,5 @@ export function shareHandlers(
       return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
     },
   }
-  return { handlers, view: async (account, id) => viewOf(await find(account, id)) }
+  return { handlers, revoke, view: async (account, id) => viewOf(await find(account, id)) }
 }

@@ -139,6 +139,11 @@ export function createSharing(
     parkWhileJoining: circles.parkWhileJoining,
     readersOf: deps.readers.of,
     addReader: deps.readers.add,
+    async isOnWeb(account, id) {
+      const share = await context.records(account).get(shares, id)
+      return share?.snapshot !== undefined && !share.draft && (share.policy.public || share.policy.link)
+    },
+    revoke: own.revoke,
     async revokeAll(account) {
       for (const { key } of await context.records(account).all(shares)) await revokeShare(deps, account, key)
       await publish(account)

@@ -70,6 +70,9 @@ export interface Sharing extends PostEvents {
   parkWhileJoining(account: Did, author: ActorId, wasParked?: boolean): Promise<void>
   /** Those whom `addReader` noted. */
   readersOf(account: Did, id: string): Promise<ActorId[]>
+  /** Whether an own share is public or has a link, and is neither a draft nor revoked. */
+  isOnWeb(account: Did, id: string): Promise<boolean>
+  revoke(account: Did, id: string): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */

@@ -33,6 +33,7 @@ export function pathOf({ kind, subject, from, reply, circle, posts }: Notificati
   if (kind.startsWith('circle')) return '/circles'
   if (kind.endsWith('request')) return '/notifications'
   if (kind === 'message') return `/messages/${subject}`
+  if (kind === 'takedown') return '/shares'
   if (kind === 'report') return '/settings/moderation'
   if (kind.startsWith('follow') || kind === 'call' || !subject) return `/people?${new URLSearchParams({ id: from.id })}`
   return kind.startsWith('consent') ? `/shares/${subject}` : `/post/${subject}${reply ? `#${reply}` : ''}`

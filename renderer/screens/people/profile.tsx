@@ -5,9 +5,11 @@ import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { type PersonDetails, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { Loading } from '../../components/loading.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
@@ -21,7 +23,7 @@ import ReportDialog from '../../components/social/report-dialog.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
-import { useProfile, useRead } from '../../queries/social.ts'
+import { useProfile, useRead, useSnapshot } from '../../queries/social.ts'
 import { FollowButton } from './follow-button.tsx'
 import { PhoneFriend } from './phone-friend.tsx'
 
@@ -73,20 +75,21 @@ function Person({ id, own }: { id: string; own: Profile }) {
           {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
           {!person.blocked && <Counts person={person} own={own} />}
           {self ? <OwnActions profile={own} /> : <Actions person={person} />}
-          <Posts
-            filter={{ person: id }}
-            empty={
-              <Empty title={text('social.feed.empty')}>
-                {self
-                  ? text('social.shares.none')
-                  : text(person.following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts', { name })}
-              </Empty>
-            }
-          />
+          <ProfilePosts person={person} />
         </>
       )}
     </>
   )
+}
+
+/** Stored posts show at once. A followed VIVIM account sends its own, and everyone else's server is asked. */
+function ProfilePosts({ person: { id, name, self, vivim, following, blocked } }: { person: PersonDetails }) {
+  const text = useText()
+  const enabled = useCapability('share') && !self && !blocked && !(vivim && following === 'accepted')
+  const { data, isLoading } = useSnapshot('recent', feed['feed.fetch-recent'], { person: id }, { enabled })
+  const hint = self ? 'social.shares.none' : following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts'
+  const title = text(enabled && !data?.answered ? 'posts.recent.failed' : 'social.feed.empty')
+  return <Posts filter={{ person: id }} empty={isLoading ? <Loading /> : <Empty title={title}>{text(hint, { name })}</Empty>} />
 }
 
 /** Whom other people follow is not published, so their counts are of what the user has in common with them. */

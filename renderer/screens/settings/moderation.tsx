@@ -1,21 +1,21 @@
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { defaultRetention, feed } from '../../../node-core/contract/api/social/feed.ts'
-import { people } from '../../../node-core/contract/api/social/people.ts'
+import { reports as methods } from '../../../node-core/contract/api/social/reports.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
 import { Part } from './part.tsx'
+import { ReportCard, TakeDown } from './report.tsx'
 
 /** Applies once other servers can reach the node, or when there is a report or a rule. */
 export function ModerationSection() {
   const text = useText()
-  const reports = usePages(people['reports.list'], {})
+  const reports = usePages(methods['reports.list'], {})
   const limits = useRead(feed['retention.get'], {}).data
   const hosted = useIsHostedUser()
   const fields = ['days', 'posts', 'megabytes'] as const
@@ -28,17 +28,9 @@ export function ModerationSection() {
     <Part id="moderation" applies={isUsed || (isOnWeb && !hosted)} folded={!isUsed} title={text('social.moderation')}>
       <PageSection title={text('social.moderation.reports')}>
         <PagedList pages={reports} empty={<p>{text('social.moderation.none')}</p>}>
-          {({ id, from, about, comment }) => (
-            <article key={id} className={css.card}>
-              <PersonRow person={about}>
-                <ActionButton label={text('app.close')} action={(call) => call(people['reports.resolve'], { id })} />
-              </PersonRow>
-              <p>
-                <bdi>{from.name}</bdi>: <bdi>{comment}</bdi>
-              </p>
-            </article>
-          )}
+          {(report) => <ReportCard key={report.id} report={report} />}
         </PagedList>
+        {!hosted && <TakeDown />}
       </PageSection>
       {!hosted && <Domains />}
       {limits && !hosted && (

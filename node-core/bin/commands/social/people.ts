@@ -1,4 +1,5 @@
 /** `vivim profile`, `people` and the other commands about people. */
+
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import {
@@ -7,9 +8,9 @@ import {
   MAX_NAME_LENGTH,
   type PersonDetails,
   type Profile,
-  type Report,
   type StrangerRequest,
 } from '../../../contract/api/social/people.ts'
+import { MAX_REASON_LENGTH, type Report } from '../../../contract/api/social/reports.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { handle } from '../../../contract/social/person.ts'
 import { command } from '../../cli/arguments.ts'
@@ -175,9 +176,10 @@ const settle = (method: 'requests.accept' | 'requests.decline' | 'reports.resolv
   })
 }
 
-const reportLines = ({ id, from, about, comment, posts }: Report): string[] => [
+const reportLines = ({ id, from, about, comment, posts, reported = [] }: Report): string[] => [
   `${id}  ${nameOf(from)} reported ${nameOf(about)}`,
   ...[comment, ...posts].filter(Boolean).map((line) => `  ${oneLine(line)}`),
+  ...reported.flatMap((post) => (post.text ? `  ${post.id} says: ${oneLine(post.text)}` : [])),
 ]
 
 const report = command({
@@ -189,6 +191,7 @@ const report = command({
   options: {
     comment: { type: 'string', value: 'TEXT', takes: textUpTo(2000), summary: 'the reason' },
     forward: { type: 'boolean', summary: 'also tells the person’s server, which learns who you are' },
+    include: { type: 'boolean', summary: 'shows the text of private posts to the operators' },
   },
   examples: [['report spam@example.org --comment Advertising --forward', 'reports to both operators']],
   run: ({ values, words: [who = '', ...posts], context }) =>
@@ -208,6 +211,21 @@ const reports = command({
     ),
 })
 
+const takeDown = command({
+  name: 'reports take-down',
+  summary: 'revokes a hosted account’s public post or link, and tells its author',
+  words: 'POST',
+  least: 1,
+  options: { reason: { type: 'string', value: 'TEXT', takes: textUpTo(MAX_REASON_LENGTH), summary: 'shown to the author' } },
+  examples: [['reports take-down ID --reason Advertising', 'by its id or its web address']],
+  run: ({ values, words: [post = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('reports.take-down', { post, ...values }, signal),
+      () => ['Taken down.'],
+    ),
+})
+
 export const peopleCommands = [
   show,
   set,
@@ -219,4 +237,5 @@ export const peopleCommands = [
   report,
   reports,
   settle('reports.resolve', 'closes a report', 'Closed.'),
+  takeDown,
 ]

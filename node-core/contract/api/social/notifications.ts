@@ -12,7 +12,7 @@ export const notification = z
   .object({
     id: z.string(),
     kind: z.enum([
-      ...(['follow', 'follow-request', 'follow-accepted', 'request', 'report'] as const),
+      ...(['follow', 'follow-request', 'follow-accepted', 'request', 'report', 'takedown'] as const),
       ...(['share', 'reply', 'like', 'reshare', 'quote', 'mention'] as const),
       ...(['circle-invite', 'circle-joined', 'circle-removed', 'circle-request'] as const),
       ...(['consent-request', 'consent-given', 'consent-objected', 'consent-withdrawn'] as const),

@@ -1,4 +1,4 @@
-/** Profiles, relationships, requests from strangers, and reports. */
+/** Profiles, relationships, and requests from strangers. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { actorId, handle, person, who } from '../../social/person.ts'
@@ -52,10 +52,6 @@ const request = z
   })
   .meta({ id: 'StrangerRequest' })
 export type StrangerRequest = z.output<typeof request>
-
-export const reportFields = { posts: z.array(z.string().max(2048)).max(20), comment: z.string().max(2000) }
-const report = z.object({ id, from: person, about: person, ...reportFields, forwarded: z.boolean(), time }).meta({ id: 'Report' })
-export type Report = z.output<typeof report>
 
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share' } as const
@@ -197,28 +193,4 @@ export const people = defineMethods({
     protective: true,
     summary: 'Declines a request.',
   },
-  'reports.create': {
-    ...write,
-    http: 'POST /api/v1/reports',
-    summary: 'Reports a person to the operator of this node and, if you choose, to the person’s server.',
-    reads: 'nothing',
-    input: z.strictObject({
-      who,
-      posts: reportFields.posts.default([]),
-      comment: reportFields.comment.default(''),
-      forward: z.boolean().default(false).describe('Also send the report to the person’s server, which learns who sent it.'),
-    }),
-    output: report,
-    errors: ['not-found', 'profile-needed'],
-  },
-  'reports.list': {
-    ...read,
-    capability: 'admin',
-    http: 'GET /api/v1/reports',
-    summary: 'Lists open reports. Only the operator’s account, the first on the node, receives any.',
-    input: z.strictObject(page),
-    output: pageOf(report),
-    errors: [],
-  },
-  'reports.resolve': { ...settle, capability: 'admin', http: 'DELETE /api/v1/reports/{id}', summary: 'Closes a report.' },
 })

@@ -18,6 +18,7 @@ export interface RemoteActor {
   readonly id: string
   readonly inbox: string
   readonly sharedInbox: string | undefined
+  readonly outbox: string | undefined
   readonly followers: string | undefined
   readonly following: string | undefined
   readonly isGroup: boolean
@@ -70,6 +71,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
       id,
       inbox,
       sharedInbox: idOf(documentsOf(document['endpoints'])[0]?.['sharedInbox']),
+      outbox: idOf(document['outbox']),
       followers: idOf(document['followers']),
       following: idOf(document['following']),
       isGroup: hasType(document, 'Group'),

@@ -9,6 +9,7 @@ import { type BridgeStore, createBridgeStore } from '../store.ts'
 import { actorUrl, keyUrl } from '../urls.ts'
 import { type Actors, createActors, RECHECK_MS } from './actors.ts'
 import { type Client, createClient, OtherId } from './client.ts'
+import { createOutboxReader, type ReadOutbox } from './outbox.ts'
 
 export type ReadingDeps = Pick<Delivery, 'http' | 'profileUrl' | 'isHome'>
 
@@ -17,6 +18,7 @@ export interface Reading {
   readonly client: Client
   readonly actors: Actors
   readonly post: FetchPost
+  readonly outbox: ReadOutbox
   profile(account: Did, actor: string): Promise<RemoteProfile>
   identify(account: Did, url: string): Promise<string>
 }
@@ -45,6 +47,7 @@ export function createReading(context: ContextWith<'clock' | 'storage'>, deliver
           return (await actors.get(account, error.id, RECHECK_MS)).id
         },
       ),
+    outbox: createOutboxReader(client, actors, clock),
     post: createPostFetcher(client, actors, clock),
     profile: async (account, actor) => (await actors.get(account, actor, RECHECK_MS)).profile,
   }

@@ -1,0 +1,20 @@
+import type { ContextWith } from '../../base/feature.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Feed } from '../feed/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Sharing } from '../sharing/index.ts'
+
+export interface ModerationDeps {
+  context: ContextWith<'accounts' | 'clock' | 'host' | 'records' | 'storage'>
+  delivery: Pick<Delivery, 'on' | 'profileUrl' | 'send'>
+  notifications: Notifications
+  people: Pick<People, 'person' | 'requireProfile'>
+  /** Finds someone other than the account, without the network if they are known. */
+  findOther(account: Did, who: string): Promise<string>
+  sharing: Pick<Sharing, 'authorize' | 'isOnWeb' | 'open' | 'revoke'>
+  feed: Pick<Feed, 'deleteReply' | 'publicReply' | 'reply'>
+  posts: { find(account: Did, id: string): Promise<StoredPost | undefined> }
+}
