@@ -36,7 +36,7 @@ export function CardView({ card, link, hashtags, action, children }: CardProps):
   return h(
     'div',
     { className: 'v-post-card' },
-    comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags })),
+    comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags, mentions: true })),
     children,
     (card.title || highlight || length) &&
       h(

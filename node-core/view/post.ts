@@ -89,7 +89,7 @@ export function Post({ content, file, main, hashtags, lead, reply, marked }: Pos
       'div',
       { className: 'v-post' },
       main && heading,
-      comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags })),
+      comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags, mentions: true })),
       quote && h('blockquote', { className: 'v-prompt', dir: 'auto' }, withChips(quote.text)),
       !main && heading,
       lead,

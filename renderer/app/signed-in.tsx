@@ -20,6 +20,7 @@ import { lazyComponent } from './lazy-component.tsx'
 import { connectLive, type Live, overLive } from './live.ts'
 import { LiveProvider } from './live-context.tsx'
 import { useOffline, useOfflineState } from './offline-context.tsx'
+import { PastedInvites } from './pasted-invites.tsx'
 import { usePreload } from './preload.ts'
 import { useRandom } from './random-context.tsx'
 import { Routes } from './routes.tsx'
@@ -123,6 +124,7 @@ export function SignedIn({ client }: { client: Client }) {
                     <Routes />
                   </Shell>
                 )}
+                {!alone && <PastedInvites />}
                 {palette && (
                   <ErrorBoundary fallback={<PaletteFallback close={closePalette} />}>
                     <lazyPalette.Part close={closePalette} />

@@ -136,6 +136,15 @@ it('refuses a user name while an account on another process has it, and allows t
   await newUser(one, two, 'cy')
 })
 
+it('takes down a post by its id, whichever process holds its author', async () => {
+  const operator = await signIn(one.url, (await two.node.signInUrl('')) ?? '')
+  for (const user of [ada, bo]) {
+    const { id } = await user.call(one.url, 'shares.create', { comment: 'Spam', policy: { public: true } })
+    await expect.poll(() => operator.call(two.url, 'reports.take-down', { post: id })).toEqual({ id })
+    expect(await user.call(one.url, 'shares.get', { share: id })).toMatchObject({ state: 'revoked' })
+  }
+})
+
 it('shows abuse reports to the operator only, whichever process serves the reporter’s account', async () => {
   await ada.call(one.url, 'reports.create', { who: bo.did })
   await bo.call(two.url, 'reports.create', { who: ada.did })

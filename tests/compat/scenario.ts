@@ -144,6 +144,7 @@ export function constructedSamples(
     'federation.forward': { body: { activity: '{"type":"Create"}' } },
     'federation.quote-approved': { body: { key: 'key' } },
     'federation.quote-request': { body: { key: 'key' } },
+    'feed.recent': { body: {}, reply: [circlePost] },
     'feed.reply-update': { body: sent('feed.reply') },
     'feed.member-reply': { body: { post, proof: bytes(200) } },
     'feed.member-reply-delete': { body: { post, key: 'key' } },

@@ -32,6 +32,12 @@ const create = (content: string, replyTarget: URL | null = null): Create =>
     object: new Note({ id: newId(), attribution: actor, to: PUBLIC_COLLECTION, cc: person.id, content, replyTarget }),
   })
 
+it('shows the posts in a Fedify server’s outbox before a follow', async () => {
+  fedify.outbox.push(create('<p>Before any follow</p>'))
+  expect(await alice.call('feed.fetch-recent', { person: actor.href })).toEqual({ answered: true })
+  expect((await alice.call('feed.list', { person: actor.href })).items).toMatchObject([{ text: 'Before any follow' }])
+})
+
 it('exchanges follows, posts and replies with a Fedify (ActivityPub) server', async () => {
   const follow = new Follow({ id: newId(), actor, object: person.id })
   await send(follow)

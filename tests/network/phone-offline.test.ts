@@ -71,7 +71,7 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await go(page, 'Messages')
   await go(page, 'Coming on Sunday?')
   await page.getByRole('textbox').fill('I am')
-  await page.keyboard.press('Enter')
+  await page.keyboard.press('Control+Enter')
   await page.getByText('Waiting for your computer').waitFor()
   await page.reload()
   await page.getByRole('log').getByText('I am').waitFor()

@@ -20,7 +20,16 @@ it('exchanges follows, posts, replies, likes, boosts, edits and deletions with t
       async () => (await timeline()).find(({ content }) => content.includes(text)) ?? expect.unreachable(`snac lacks “${text}”.`),
     )
 
-  await timeline()
+  const earlier = await snac.api('POST', 'v1/statuses', { status: 'Before any follow', visibility: 'public' })
+  await snac.api('POST', 'v1/statuses', { status: 'For followers', visibility: 'private' })
+  const profile = async (): Promise<string[]> => {
+    await alice.call('feed.fetch-recent', { person: snac.id })
+    return (await alice.call('feed.list', { person: snac.id })).items.map(({ text }) => text)
+  }
+  expect(await profile()).toEqual(['Before any follow'])
+  await snac.submit('action', { action: 'Delete', id: earlier.uri })
+  expect(await profile()).toEqual([])
+
   await snac.submit('action', { action: 'Follow', actor: alice.address })
   await alice.call('people.follow', { who: snac.address })
   await eventually(async () =>

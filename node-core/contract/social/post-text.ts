@@ -20,3 +20,5 @@ export const hashtagsIn = (text: string): string[] =>
   text.includes('#') ? matches(text, hashtag).filter((tag) => /\p{L}/u.test(tag)) : []
 /** `name` or `name@host`, in lower case. */
 export const mentionsIn = (text: string): string[] => (text.includes('@') ? matches(text, mention) : [])
+/** Text at even positions, and the names of mentions at odd ones. */
+export const splitAtMentions = (text: string): string[] => text.split(mention)

@@ -36,30 +36,35 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
         if (!origin) throw error
         return await fediverse.outboxIds(account, origin, author, MAX_RECENT_POSTS)
       })
+    await removeDeleted(account, author, ids)
     const stored = await timeline.getMany(account, ids)
     const missing = ids.filter((_, n) => !stored[n])
     const fetched = await Promise.all(missing.map((id) => sharing.fetchPost(account, author, id).catch(unreachable)))
     return fetched.filter((post) => post !== undefined)
   }
 
-  /** Such a server tells only followers of a deletion, so posts that have left the page are checked at their origin. */
   async function fromOutbox(account: Did, author: string): Promise<StoredPost[]> {
     const page = await fediverse.outbox(account, author, MAX_RECENT_POSTS)
-    if (await people.isFollowing(account, author)) return page
+    await removeDeleted(
+      account,
+      author,
+      page.map(({ id }) => id),
+    )
+    return page
+  }
+
+  /** Only followers are sure to hear of a deletion, so posts that are no longer `listed` are checked at their origin. */
+  async function removeDeleted(account: Did, author: string, listed: readonly string[]): Promise<void> {
+    if (await people.isFollowing(account, author)) return
     const stored = await timeline.scan(account, lists.person(author), undefined, MAX_RECENT_POSTS)
     const absent = stored
       .flatMap(({ entry }) => entry?.post ?? [])
-      .filter(({ id, audience }) => audience === 'public' && !page.some((post) => post.id === id))
-    await Promise.all(
-      absent
-        .slice(0, MAX_RECHECKED)
-        .map((post) =>
-          fediverse
-            .post(account, post.key)
-            .catch((error: unknown) => (isVivimError(error, 'not-found') ? posts.remove(account, post) : unreachable(error))),
-        ),
-    )
-    return page
+      .filter(({ id, audience }) => audience === 'public' && !listed.includes(id))
+    const check = (post: StoredPost): Promise<unknown> =>
+      (isDid(author) ? sharing.fetchPost(account, author, post.id) : fediverse.post(account, post.key)).catch((error: unknown) =>
+        isVivimError(error, 'not-found') ? posts.remove(account, post) : unreachable(error),
+      )
+    await Promise.all(absent.slice(0, MAX_RECHECKED).map(check))
   }
 
   async function store(account: Did, post: StoredPost): Promise<void> {

@@ -58,7 +58,12 @@ export const profileMessage = defineMessage('people.profile', 'public', remotePr
   stream: () => 'profile',
 })
 /** Reports an account or its posts. Addressed to the reported account, and shown to its node's operator. @since 0.1.0 */
-export const reportMessage = defineMessage('people.report', 'person', z.object({ ...reportFields, include: z.boolean().optional() }), { stream: () => 'report' })
+export const reportMessage = defineMessage(
+  'people.report',
+  'person',
+  z.object({ ...reportFields, include: z.boolean().optional() }),
+  { stream: () => 'report' },
+)
 /** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. @since 0.1.0 */
 export const moveMessage = defineMessage('people.move', 'public', z.object({ target: actorId }))
 

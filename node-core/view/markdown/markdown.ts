@@ -16,10 +16,20 @@ export interface MarkdownProps {
   under?: number | undefined
   /** Links each hashtag to this URL followed by the tag. */
   hashtags?: string | undefined
+  /** For a comment or a reply, where `@name` is a person. */
+  mentions?: boolean
 }
 
 /** Renders Markdown as React elements. The input is never interpreted as HTML. */
-export const Markdown = memo(function Markdown({ text: written, id, around, citations, under, hashtags }: MarkdownProps) {
+export const Markdown = memo(function Markdown({
+  text: written,
+  id,
+  around,
+  citations,
+  under,
+  hashtags,
+  mentions,
+}: MarkdownProps) {
   const { longestMarkdown, parse = parseMarkdown } = useKit()
   const text = useMemo(() => markCitations(written, citations), [written, citations])
   const whole = citations?.filter((one) => one.end === undefined) ?? []
@@ -27,8 +37,8 @@ export const Markdown = memo(function Markdown({ text: written, id, around, cita
     const definitions = around && refers(text) ? around.map((unit) => definitionsIn(unit.text)).join('\n\n') : ''
     const appended = [definitions, missingNotes(text, definitions)].filter(Boolean).join('\n\n')
     const tree = parse(text, appended, longestMarkdown)
-    return tree ? renderTree(tree, { source: text, id, citations, under, hashtags }) : undefined
-  }, [text, id, around, citations, under, hashtags, longestMarkdown, parse])
+    return tree ? renderTree(tree, { source: text, id, citations, under, hashtags, mentions }) : undefined
+  }, [text, id, around, citations, under, hashtags, mentions, longestMarkdown, parse])
   return h(
     'div',
     { className: 'v-markdown' },

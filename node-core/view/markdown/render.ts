@@ -2,6 +2,7 @@
  * Renders a Markdown tree with a fixed set of elements and attributes. Content becomes text nodes, and URLs pass through
  * `safeHref`.
  */
+
 import type { Definition, FootnoteDefinition, Heading, Nodes, Parents, Root, Table } from 'mdast'
 import type {} from 'mdast-util-math'
 import { toString as textOf } from 'mdast-util-to-string'
@@ -11,6 +12,7 @@ import { Code, Footnote, Formula, TableBox } from '../kit.ts'
 import { type Citation, splitAtMarks, unmarked } from './citation-marks.ts'
 import { directionOf } from './direction.ts'
 import { CitationNumber, ExternalLink, ImageLink, TaskMark } from './elements.ts'
+import { joinAddresses, withMentions } from './mentions.ts'
 
 /** Deeper parts of a tree are shown as their source. */
 const maxDepth = 60
@@ -25,6 +27,7 @@ interface RenderOptions {
   readonly under?: number | undefined
   /** Links each hashtag to this URL followed by the tag. */
   readonly hashtags?: string | undefined
+  readonly mentions?: boolean | undefined
   /** Renders a node in place of the usual element, unless it returns undefined. */
   readonly override?: ((node: Nodes) => ReactNode) | undefined
 }
@@ -37,7 +40,10 @@ interface Context extends RenderOptions {
 }
 
 /** Renders the nodes from `source`. Appended definitions only resolve references. */
-export function renderTree(tree: Root, { source, id, citations, hashtags, override, under = 0 }: RenderOptions): ReactNode {
+export function renderTree(
+  tree: Root,
+  { source, id, citations, hashtags, mentions, override, under = 0 }: RenderOptions,
+): ReactNode {
   const definitions = new Map<string, Definition>()
   const footnotes = new Map<string, FootnoteDefinition>()
   collect(tree, definitions, footnotes, 0)
@@ -46,7 +52,7 @@ export function renderTree(tree: Root, { source, id, citations, hashtags, overri
   level(tree, levels, { under, open: [] }, 0)
   return renderChildren(
     { ...tree, children: own },
-    { source, id, citations, hashtags, override, definitions, footnotes, levels, depth: 0 },
+    { source, id, citations, hashtags, mentions, override, definitions, footnotes, levels, depth: 0 },
   )
 }
 
@@ -68,7 +74,8 @@ function collect(node: Nodes, links: Map<string, Definition>, notes: Map<string,
 function renderChildren(parent: Parents, context: Context): ReactNode {
   if (context.depth > maxDepth) return sourceOf(parent, context)
   const inside = { ...context, depth: context.depth + 1 }
-  return parent.children.map((node, key) => h(Fragment, { key }, render(node, inside)))
+  const children = context.mentions ? joinAddresses(parent.children) : parent.children
+  return children.map((node, key) => h(Fragment, { key }, render(node, inside)))
 }
 
 const plainTags = { emphasis: 'em', strong: 'strong', delete: 'del', blockquote: 'blockquote' } as const
@@ -77,10 +84,11 @@ function render(node: Nodes, context: Context): ReactNode {
   const replaced = context.override?.(node)
   if (replaced !== undefined) return replaced
   const inside = (): ReactNode =>
-    'children' in node && renderChildren(node, node.type.startsWith('link') ? { ...context, hashtags: undefined } : context)
+    'children' in node &&
+    renderChildren(node, node.type.startsWith('link') ? { ...context, hashtags: undefined, mentions: false } : context)
   switch (node.type) {
     case 'text':
-      return cited(node.value, context)
+      return context.mentions ? withMentions(node.value, (piece) => cited(piece, context)) : cited(node.value, context)
     case 'paragraph':
       return h('p', { dir: 'auto' }, inside())
     case 'heading':

@@ -1,14 +1,16 @@
 import { Combobox, ComboboxItem, ComboboxPopover, useComboboxStore, useStoreState } from '@ariakit/react'
 import { useId } from 'react'
 import { type PersonDetails, people } from '../../../node-core/contract/api/social/people.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
+import { openInvite } from '../../app/open-invite.ts'
 import type { Client } from '../../client.ts'
 import { useContacts } from '../../queries/contacts.ts'
 import { useAction } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import fields from '../forms/fields.module.css'
 import { handleSubmit } from '../forms/handle-submit.ts'
-import { ErrorNotice, ErrorSubject } from '../notice.tsx'
+import { ErrorNotice, ErrorSubject, Notice } from '../notice.tsx'
 import menu from '../overlays/menu.module.css'
 import { Avatar, PersonNames } from './person.tsx'
 import css from './social.module.css'
@@ -27,7 +29,7 @@ interface Props {
   vivimOnly?: boolean
 }
 
-/** A field for one person. It suggests contacts, and looks up any name, address or invite link that is typed. */
+/** A field for one person. It suggests contacts, and looks up any name or address that is typed. */
 export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: Props) {
   const text = useText()
   const id = useId()
@@ -54,11 +56,12 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
       className={css.label}
       onSubmit={handleSubmit((event) => {
         event.stopPropagation()
-        if (typed && !isPending) choose()
+        if (openInvite(typed)) store.setValue('')
+        else if (typed && !isPending) choose()
       })}
     >
       <label htmlFor={id} className="visually-hidden">
-        {text('social.who')}
+        {text('posts.who')}
       </label>
       <div className={css.inline}>
         <Combobox
@@ -67,7 +70,7 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
           className={fields.field}
           dir="auto"
           autoCapitalize="none"
-          placeholder={text('social.who')}
+          placeholder={text('posts.who')}
           required
           onKeyDown={(event) => {
             // An open list takes Enter for itself, even if nothing in it is chosen.
@@ -103,7 +106,15 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
           </ComboboxItem>
         ))}
       </ComboboxPopover>
-      <ErrorSubject value="person">{error && <ErrorNotice error={error} />}</ErrorSubject>
+      <ErrorSubject value="person">
+        {isVivimError(error, 'not-found') ? (
+          <Notice>
+            <p role="status">{text('posts.nobody')}</p>
+          </Notice>
+        ) : (
+          error && <ErrorNotice error={error} />
+        )}
+      </ErrorSubject>
     </form>
   )
 }

@@ -15,6 +15,7 @@ import { shortHandle } from '../format/short-handle.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
 import { errorText } from '../notice.tsx'
 import { useToast } from '../overlays/toasts.tsx'
+import { PostMentions } from './mentions.tsx'
 import { Avatar, profilePath } from './person.tsx'
 import css from './post.module.css'
 import { PostExcerpt } from './post-excerpt.tsx'
@@ -119,7 +120,11 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
       }
     >
       <Attributed post={post}>
-        {children ?? <PostExcerpt post={post} />}
+        {children ?? (
+          <PostMentions post={id}>
+            <PostExcerpt post={post} />
+          </PostMentions>
+        )}
         {!children && post.unread && (
           <Link href={`/post/${id}`} className={css.unread}>
             {text('updates.new', { count: post.unread.messages ?? 0 })}

@@ -84,9 +84,11 @@ export function Posts({ filter: given, empty, news: allNews = [], oldestUnread, 
 
   const { data: head } = useFeedPage(filter, visit.id, pages[0])
   const fresh = head?.fresh.filter((post) => !isNews(post)).length ?? 0
-  // There is no reading position to protect in an empty list, or when the user has just posted from the top.
+  // There is no reading position to protect in an empty list, or at the top of a profile or after an own post.
   const showAtOnce =
-    fresh > 0 && (head?.items.length === 0 || (head?.fresh.some(({ own }) => own) && scrolledBy(given) < window.innerHeight / 2))
+    fresh > 0 &&
+    (head?.items.length === 0 ||
+      (head?.fresh.some(({ own }) => own || given.person !== undefined) && scrolledBy(given) < window.innerHeight / 2))
   useEffect(() => {
     if (showAtOnce) restart(tag)
   }, [showAtOnce, restart, tag])

@@ -14,11 +14,11 @@ import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
 import { useAccount } from '../../queries/account.ts'
 import css from './bubble.module.css'
+import { LinkedText } from './linked-text.tsx'
 import { MessageActions, type MessageControls, toggleReaction } from './message-actions.tsx'
 import { SharedCard } from './shared-cards.tsx'
 import { Ticks } from './ticks.tsx'
 
-const webAddress = /(https?:\/\/[^\s<>"]*[^\s<>".,;:!?)\]])/
 const onlyEmoji = /^\p{RGI_Emoji}{1,3}$/v
 const raster = /^image\/(png|jpeg|webp|gif)$/
 
@@ -76,15 +76,7 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
           {deleted && <i>{text(own ? 'chat.erased.own' : 'chat.erased')}</i>}
           {message.text && (
             <p className={css.text} dir="auto" data-emoji={onlyEmoji.test(message.text) || undefined}>
-              {[...message.text.split(webAddress).entries()].map(([n, part]) =>
-                n % 2 === 1 && chat.state !== 'request' ? (
-                  <a key={n} href={part} target="_blank" rel="noopener noreferrer">
-                    {part}
-                  </a>
-                ) : (
-                  part
-                ),
-              )}
+              {chat.state === 'request' ? message.text : <LinkedText text={message.text} members={chat.members} />}
             </p>
           )}
           {(last || edited || (delivery && delivery.state !== 'delivered')) && (

@@ -2,12 +2,14 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
+import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
 import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { MessageField } from '../../components/social/message-field.tsx'
 import { useAction } from '../../queries/social.ts'
 import { type Attachment, Attachments, toSend, useAttachments } from './attachments.tsx'
 import css from './chats.module.css'
@@ -18,6 +20,7 @@ const TYPING_INTERVAL_MS = 3000
 
 interface ComposerProps {
   chat: string
+  members: readonly Person[]
   composing: Composing | undefined
   compose(composing: Composing | undefined): void
   /** Newest first. The Up arrow edits the first that is editable. */
@@ -25,7 +28,7 @@ interface ComposerProps {
   sent(): void
 }
 
-export function Composer({ chat, composing, compose, messages, sent }: ComposerProps) {
+export function Composer({ chat, members, composing, compose, messages, sent }: ComposerProps) {
   const text = useText()
   const now = useClock()
   const { call } = useClient()
@@ -150,21 +153,20 @@ export function Composer({ chat, composing, compose, messages, sent }: ComposerP
         <IconButton label={text('chat.share')} disabled={!!editing} onClick={() => setSharing(true)}>
           <LibraryBig size={20} aria-hidden />
         </IconButton>
-        <textarea
+        <MessageField
           ref={field}
           rows={1}
           dir={value ? 'auto' : undefined}
-          autoComplete="off"
           maxLength={chatLimits.text}
           aria-label={text('chat.write')}
           placeholder={text('chat.write')}
           value={value}
-          onChange={({ target }) => type(target.value)}
+          change={type}
+          send={submit}
+          readers={members}
           onPaste={({ clipboardData }) => attach(clipboardData.files)}
           onKeyDown={(event) => {
-            if (event.shiftKey || event.nativeEvent.isComposing) return
-            if (event.key === 'Enter') submit()
-            else if (event.key === 'Escape' && composing) compose(undefined)
+            if (event.key === 'Escape' && composing) compose(undefined)
             else if (event.key === 'ArrowUp' && !isInUse) setWantsEdit(true)
             else return
             event.preventDefault()

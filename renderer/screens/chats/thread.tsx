@@ -1,7 +1,7 @@
 /** One chat: its header, messages and composer. */
 
-import { ArrowLeft, ChevronDown, Info, Lock } from 'lucide-react'
-import { Fragment, useEffect, useRef, useState, useSyncExternalStore } from 'react'
+import { ArrowLeft, ChevronDown, Info, Lock, Search } from 'lucide-react'
+import { Fragment, lazy, Suspense, useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
@@ -33,6 +33,8 @@ import type { Composing } from './message-actions.tsx'
 import { PostBubble } from './shared-cards.tsx'
 import { AwaitedKeys, Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
+
+const ChatSearch = lazy(() => import('./chat-search.tsx'))
 
 /** Messages from one person within this time are drawn as one run. */
 const RUN_MS = 5 * 60_000
@@ -66,6 +68,8 @@ export function Thread({ id }: { id: string }) {
   const [scrolledUp, setScrolledUp] = useState(false)
   const change = useAction()
   const [details, setDetails] = useState(false)
+  const [isSearching, setSearching] = useState(false)
+  const [words, setWords] = useState('')
   const scroller = useRef<HTMLDivElement>(null)
   const visible = useSyncExternalStore(onVisibilityChange, () => !document.hidden)
   const { mutate } = useAction()
@@ -112,6 +116,9 @@ export function Thread({ id }: { id: string }) {
           </div>
         </div>
         {peer && chat.state === 'active' && mayWrite && <CallButtons id={peer.id} />}
+        <IconButton label={text('posts.chat.search')} onClick={() => setSearching(true)}>
+          <Search size={20} aria-hidden />
+        </IconButton>
         <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
           <Info size={20} aria-hidden />
         </IconButton>
@@ -167,10 +174,15 @@ export function Thread({ id }: { id: string }) {
       {change.error && <ErrorNotice error={change.error} />}
       <p className={css.typing}>{typing.length > 0 && `${intl.formatList(typing)}: ${text('chat.typing')}`}</p>
       {chat.state === 'active' && mayWrite && (
-        <Composer chat={id} composing={composing} compose={compose} messages={items} sent={toLatest} />
+        <Composer chat={id} members={chat.members} composing={composing} compose={compose} messages={items} sent={toLatest} />
       )}
       {chat.state === 'request' && <Request chat={chat} />}
       {(chat.state === 'left' || chat.state === 'removed') && <p className={css.footer}>{text('chat.ended')}</p>}
+      <Suspense>
+        {isSearching && (
+          <ChatSearch chat={id} words={words} setWords={setWords} reveal={reveal} close={() => setSearching(false)} />
+        )}
+      </Suspense>
       {details && <Details chat={chat} close={() => setDetails(false)} />}
     </>
   )

@@ -149,7 +149,7 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
             )}
           </div>
           {mayReply ? (
-            <ReplyForm ref={write} id={id} focused={target === 'reply'} mayQuote={!post.limited} sent={onSent} />
+            <ReplyForm ref={write} post={post} focused={target === 'reply'} mayQuote={!post.limited} sent={onSent} />
           ) : (
             <p className={social.soft}>{text('places.post.closed')}</p>
           )}

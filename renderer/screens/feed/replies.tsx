@@ -98,7 +98,7 @@ function ReplyCard({
   const body = (
     <>
       <Quotation passage={reply.passage} show={show} />
-      <Markdown text={reply.text} id={id} />
+      <Markdown text={reply.text} id={id} mentions />
     </>
   )
   const facts = (
@@ -145,7 +145,7 @@ function ReplyCard({
             />
           )}
         </div>
-        {replying && <ReplyForm id={id} focused sent={() => setReplying(false)} />}
+        {replying && <ReplyForm post={post} parent={reply} focused sent={() => setReplying(false)} />}
       </Entry>
     </article>
   )

@@ -1,19 +1,22 @@
 import { type Ref, useEffect, useImperativeHandle, useRef, useState } from 'react'
-import { feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/social/feed.ts'
+import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { MessageField } from '../../components/social/message-field.tsx'
 import css from '../../components/social/social.module.css'
+import { useContacts } from '../../queries/contacts.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
-import { useAction } from '../../queries/social.ts'
+import { useAction, useRead } from '../../queries/social.ts'
 import discussion from './discussion.module.css'
 import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
 
 interface Props {
-  /** The post or reply to answer. */
-  id: string
+  post: FeedItem
+  /** The reply to answer, instead of the post. */
+  parent?: Reply
   focused: boolean
   mayQuote?: boolean
   sent(reply: Reply): void
@@ -21,10 +24,17 @@ interface Props {
   ref?: Ref<(quote?: Quote) => void>
 }
 
-export function ReplyForm({ id, focused, mayQuote, sent, ref }: Props) {
+export function ReplyForm({ post, parent, focused, mayQuote, sent, ref }: Props) {
+  const { id } = parent ?? post
   const [quote, setQuote] = useState<Quote>()
   const text = useText()
   const [draft = '', setDraft] = useSavedDraft(`reply ${id}`)
+  const isPublic = post.audience === 'public' && (parent?.public ?? true)
+  const enabled = draft.includes('@')
+  const readers = useRead(feed['feed.readers'], { id: post.id }, { enabled }).data?.items ?? []
+  const contacts = useContacts(enabled && isPublic).filter(
+    ({ handle, deltaChat }) => isPublic && !deltaChat && handle.includes('@'),
+  )
   const { mutate, error, isPending } = useAction()
   const field = useRef<HTMLTextAreaElement>(null)
   useEffect(() => {
@@ -51,7 +61,7 @@ export function ReplyForm({ id, focused, mayQuote, sent, ref }: Props) {
     >
       {quote && <QuoteField value={quote} change={setQuote} />}
       <div className={`${css.inline} ${discussion.writing}`}>
-        <textarea
+        <MessageField
           ref={field}
           className={`${fields.field} ${css.area}`}
           aria-label={text('social.reply')}
@@ -60,10 +70,10 @@ export function ReplyForm({ id, focused, mayQuote, sent, ref }: Props) {
           required
           maxLength={MAX_REPLY_LENGTH}
           value={draft}
-          onChange={({ target }) => setDraft(target.value)}
-          onKeyDown={(event) =>
-            event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.currentTarget.form?.requestSubmit()
-          }
+          change={setDraft}
+          send={() => draft.trim() && field.current?.form?.requestSubmit()}
+          readers={[...new Map([...readers, ...contacts].map((person) => [person.id, person])).values()]}
+          isPublic={isPublic}
         />
         {mayQuote && <QuoteButton choose={start} />}
         <Button kind="primary" type="submit" aria-busy={isPending}>

@@ -13,6 +13,7 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { Related } from '../../components/related.tsx'
 import { ActionButton, Pending } from '../../components/social/controls.tsx'
+import { PostMentions } from '../../components/social/mentions.tsx'
 import own from '../../components/social/post.module.css'
 import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
@@ -35,7 +36,9 @@ export default function ThreadScreen({ id }: { id: string }) {
   return (
     <ErrorSubject value="post">
       {data && !isGone ? (
-        <OpenPost key={data.post.id} thread={data} />
+        <PostMentions post={data.post.id}>
+          <OpenPost key={data.post.id} thread={data} />
+        </PostMentions>
       ) : error ? (
         <SocialPage back={<Back to="/feed" />}>
           <h1 className="visually-hidden">{text('social.post')}</h1>
@@ -118,7 +121,7 @@ function OpenPost({ thread }: { thread: Thread }) {
       </div>
       {post.permissions.comment || post.own ? (
         <div className={own.reply}>
-          <ReplyForm id={id} focused={target === 'reply'} sent={(reply) => setSent(reply.id)} />
+          <ReplyForm post={post} focused={target === 'reply'} sent={(reply) => setSent(reply.id)} />
         </div>
       ) : (
         <p className={css.soft}>{text('places.post.closed')}</p>

@@ -7,6 +7,7 @@ import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers
 import { speakerChoices } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { openInvite } from '../../app/open-invite.ts'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
@@ -15,6 +16,9 @@ import { isUnsent } from '../../offline/social/unsent.ts'
 import css from './paste-form.module.css'
 import { SpeakerQuestion } from './speaker-question.tsx'
 import { useReason } from './use-reason.ts'
+
+/** A longer text is a conversation, even if it holds an invite. */
+const LONGEST_INVITE_MESSAGE = 1000
 
 /** Saves a share link, a share page's HTML or copied text. */
 export function PasteForm({
@@ -54,6 +58,11 @@ export function PasteForm({
         rows={3}
         value={pasted}
         onChange={(event) => setPasted(event.target.value)}
+        onPaste={(event) => {
+          const given = event.clipboardData.getData('text')
+          if (given.length <= LONGEST_INVITE_MESSAGE && speakerChoices(given).length === 0 && openInvite(given))
+            event.preventDefault()
+        }}
       />
       {choices.length > 0 && <SpeakerQuestion choices={choices} answer={answer} choose={setChosen} />}
       <Actions>

@@ -42,7 +42,7 @@ export function AddFriendButton({ kind = 'primary', ...props }: Props & Pick<But
   )
 }
 
-function AddFriendDialog({ close, invite, circle }: Props & { close: () => void }) {
+export function AddFriendDialog({ close, invite, circle }: Props & { close: () => void }) {
   const text = useText()
   const status = useNetworkStatus().data
   const [wasRefused, setRefused] = useState(false)

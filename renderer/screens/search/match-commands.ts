@@ -28,8 +28,8 @@ export function matchCommands(all: readonly Command[], typed: string): { named: 
   const hasAll = (text: string): boolean => countIn(text) === wanted.length
   const [byName, partlyByName, byWords, byLabel]: [Match[], Match[], Match[], Match[]] = [[], [], [], []]
   for (const command of all) {
-    const { name, words = '', labels = [] } = command
-    if (hasAll(name)) byName.push(command)
+    const { name, handle = '', words = '', labels = [] } = command
+    if (hasAll(`${name} ${handle}`)) byName.push(command)
     else if (hasAll(`${name} ${words}`)) (countIn(name) > 0 ? partlyByName : byWords).push(command)
     else {
       const label = labels.find(hasAll)
@@ -37,6 +37,9 @@ export function matchCommands(all: readonly Command[], typed: string): { named: 
         (wanted.length > 1 && wordsOf(label).length <= wanted.length + 1 ? partlyByName : byLabel).push({ ...command, label })
     }
   }
-  const named = [...byName, ...partlyByName]
+  // “Ben” is a whole name, and only the start of “Benchmarks”.
+  const isWhole = ({ name, handle = '' }: Match): number =>
+    Number(wanted.every((word) => wordsOf(`${name} ${handle}`).includes(word)))
+  const named = [...byName.sort((a, b) => isWhole(b) - isWhole(a)), ...partlyByName]
   return { named: named.slice(0, mostNamed), others: [...named.slice(mostNamed), ...byWords, ...byLabel].slice(0, mostOthers) }
 }

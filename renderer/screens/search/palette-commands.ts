@@ -1,20 +1,25 @@
 import { useMemo } from 'react'
 import { useIntl } from 'react-intl'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import { appCommands, type Command, commands } from '../../app/commands/commands.ts'
 import { useHost } from '../../app/host-context.tsx'
 import type { Text } from '../../app/language/language.tsx'
 import { distinctNames } from '../../components/projects/names.ts'
+import { profilePath } from '../../components/social/person.tsx'
 import type { MessageId } from '../../messages/shape.ts'
+import { useRead } from '../../queries/api.ts'
 import { useJoinedCircles } from '../../queries/circles.ts'
 import { useProjects } from '../../queries/library/projects.ts'
 import { labelsOf } from '../settings/labels.ts'
 import { isSection } from '../settings/sections.ts'
 
-/** A command, project or circle, with its words in the user's language. */
+/** A command, project, circle or person, with its words in the user's language. */
 export interface PaletteCommand extends Pick<Command, 'first' | 'act'> {
   readonly id: string
   readonly name: string
-  readonly group: Command['group'] | 'project' | 'circle'
+  readonly group: Command['group'] | 'project' | 'circle' | 'person'
+  /** A person's second name, without its host. */
+  readonly handle?: string
   readonly words?: string
   /** For a section of Settings: the names of its settings. */
   readonly labels?: readonly string[]
@@ -70,6 +75,7 @@ export function usePaletteCommands(): PaletteCommand[] {
   const isApp = useHost().offers('commands.do')
   const { data: projects } = useProjects()
   const circles = useJoinedCircles()
+  const followed = useRead(people['people.list'], { relation: 'following', limit: 200 }).data?.items
   return useMemo(() => {
     const text: Text = (id, values) => intl.formatMessage({ id }, values)
     return [
@@ -82,6 +88,9 @@ export function usePaletteCommands(): PaletteCommand[] {
       ...(circles ?? []).map(({ id, name }): PaletteCommand => {
         return { id, name, words: text('commands.group.circle'), group: 'circle', act: ({ go }) => go(`/circles/${id}`) }
       }),
+      ...(followed ?? []).map(({ id, name, handle }): PaletteCommand => {
+        return { id, name, handle: handle.replace(/@.*/, ''), group: 'person', act: ({ go }) => go(profilePath(id)) }
+      }),
     ]
-  }, [intl, isApp, projects, circles])
+  }, [intl, isApp, projects, circles, followed])
 }

@@ -19,6 +19,7 @@ import {
   Search,
   Settings,
   SunMoon,
+  User,
   Users,
   Zap,
 } from 'lucide-react'
@@ -27,6 +28,7 @@ import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { findInvite } from '../../../node-core/contract/social/invite-text.ts'
 import { shownMarkedTitle, shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useNow } from '../../app/clock.tsx'
 import { takeBufferedKeys } from '../../app/commands/key-buffer.ts'
@@ -85,14 +87,14 @@ export default function Palette({ close }: { close: () => void }) {
   const groupsOf = (some: readonly Hit[]) => groupHits(some).filter(({ conversation, social }) => conversation ?? social)
   const exact = isNearest ? [] : groupsOf(meaning.first)
   const loose = groupsOf([...(isNearest ? meaning.first : []), ...meaning.rest]).slice(0, maxResults)
+  const commands = usePaletteCommands()
+  const { named, others } = useMemo(() => matchCommands(commands, typed), [commands, typed])
   const socialFound =
     typed === ''
       ? []
       : (socialHits.data?.pages[0]?.items.flatMap(({ social, kind, snippet, time }) =>
-          social ? { social, kind, snippet, time } : [],
+          social && !named.some(({ id }) => id === social.id) ? { social, kind, snippet, time } : [],
         ) ?? [])
-  const commands = usePaletteCommands()
-  const { named, others } = useMemo(() => matchCommands(commands, typed), [commands, typed])
 
   // An opened conversation takes the focus itself.
   const isReading = useRef(false)
@@ -178,7 +180,11 @@ export default function Palette({ close }: { close: () => void }) {
       }}
     >
       <ComboboxProvider open includesBaseElement={false} value={words} setValue={type}>
-        <div className={css.field} onKeyDownCapture={onFieldKey}>
+        <div
+          className={css.field}
+          onKeyDownCapture={onFieldKey}
+          onPaste={({ clipboardData }) => findInvite(clipboardData.getData('text')) && store.hide()}
+        >
           <Search size={20} aria-hidden />
           <Combobox
             autoSelect="always"
@@ -198,7 +204,10 @@ export default function Palette({ close }: { close: () => void }) {
           />
         </div>
         <ComboboxList alwaysVisible className={css.list} aria-label={text('search.palette')}>
-          <Group name={text('search.palette.commands')} shown={typed !== '' && named.length > 0}>
+          <Group
+            name={text(named.every(({ group }) => group === 'person') ? 'social.nav.people' : 'search.palette.commands')}
+            shown={typed !== '' && named.length > 0}
+          >
             {named.map((command) => (
               <CommandItem key={command.id} command={command} run={run} />
             ))}
@@ -266,6 +275,7 @@ const icons: Readonly<Record<Command['group'], LucideIcon>> = {
   app: AppWindow,
   project: Folder,
   circle: CircleDashed,
+  person: User,
 }
 
 function CommandItem({ command, run }: { command: Match; run: (command: Command) => void }) {

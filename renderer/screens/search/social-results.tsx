@@ -15,7 +15,7 @@ import { socialSnippet } from './social-snippet.ts'
 
 interface SocialResultsProps {
   hits: readonly Hit[]
-  opened(): void
+  opened(id: string): void
   /** Called when the arrow keys move past the first or the last result. */
   leave(direction: 'up' | 'down'): void
 }
@@ -47,7 +47,7 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
         return (
           <li key={id} className={css.social}>
             <Avatar person={person} size="small" />
-            <Link href={socialAddressOf(social)} className={css.hit} onClick={opened} onKeyDown={onKeyDown}>
+            <Link href={socialAddressOf(social)} className={css.hit} onClick={() => opened(id)} onKeyDown={onKeyDown}>
               <span className={css.title} dir="auto">
                 {title ? shownTitle(title) : person.name}
               </span>

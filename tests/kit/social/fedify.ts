@@ -29,11 +29,18 @@ export async function startFedify(
         id: context.getActorUri(identifier),
         preferredUsername: identifier,
         inbox: context.getInboxUri(identifier),
+        outbox: context.getOutboxUri(identifier),
         publicKey: pairs[0]?.cryptographicKey ?? null,
         assertionMethods: pairs.map(({ multikey }) => multikey),
       })
     })
     .setKeyPairsDispatcher(() => keys)
+  const outbox: Activity[] = []
+  federation
+    .setOutboxDispatcher('/users/{identifier}/outbox', (_context, _identifier, cursor) =>
+      cursor === null ? null : { items: outbox },
+    )
+    .setFirstCursor(() => '0')
   federation.setInboxListeners('/users/{identifier}/inbox', '/inbox').on(Activity, onActivity)
 
   const server = createServer(async (incoming, outgoing) => {
@@ -47,6 +54,7 @@ export async function startFedify(
   const origin: string = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   return {
     origin,
+    outbox,
     context: federation.createContext(new URL(origin), undefined),
     close(): void {
       server.close()

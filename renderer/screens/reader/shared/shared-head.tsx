@@ -27,7 +27,7 @@ export const SharedHead = memo(function SharedHead({ id, title, length, content,
   return (
     <header className={css.head}>
       {children}
-      {comment && <Markdown text={comment} id={id} />}
+      {comment && <Markdown text={comment} id={id} mentions />}
       {quote && (
         <blockquote className="v-prompt" dir="auto">
           {withChips(quote.text)}

@@ -1,0 +1,103 @@
+import { afterAll, expect, it } from 'vitest'
+import type { InputOf } from '../../node-core/bin/client/client.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds } from '../kit/social/feed.ts'
+
+const [operator, bo] = await Promise.all([socialNode({ handle: 'operator' }), socialNode({ handle: 'bo' })])
+afterAll(() => Promise.all([operator.close(), bo.close()]))
+async function hosted(handle: string) {
+  const { did } = await operator.call('accounts.create', {})
+  const { call } = operator.client(did)
+  await call('profile.set', { handle })
+  return { did, call, address: `${handle}@${operator.host}` }
+}
+const ada = await hosted('ada')
+const cy = await hosted('cy')
+for (const reader of [bo, cy]) await reader.call('people.follow', { who: ada.address })
+
+async function share(comment: string, policy: InputOf<'shares.create'>['policy']) {
+  const created = await ada.call('shares.create', { comment, policy })
+  await settled(operator, bo)
+  return created
+}
+/** Files a report, and returns the posts that the operator sees in it. */
+async function report(from: Pick<typeof bo, 'call'>, post: string, more: Partial<InputOf<'reports.create'>> = {}) {
+  const { id } = await from.call('reports.create', { who: ada.did, posts: [post], forward: from === bo, ...more })
+  await settled(operator, bo)
+  return (await operator.call('reports.list', {})).items.find((one) => one.id === id)?.reported
+}
+
+it('shows a public post as it was when it was first reported', async () => {
+  const { id, url } = await share('Buy pills', { public: true })
+  expect(await report(bo, id)).toMatchObject([{ id, url, text: 'Buy pills', removable: true }])
+  await ada.call('shares.edit', { share: id, comment: 'Nice weather' })
+  expect(await report(bo, id)).toMatchObject([{ text: 'Buy pills' }])
+})
+
+it.each([
+  ['the same', cy],
+  ['another', bo],
+])('shows a private post only if its reader on %s node includes it', async (_, reader) => {
+  const { id } = await share('An insult', { people: [reader.address] })
+  expect(await report(reader, id)).toEqual([{ id, public: false, removable: false }])
+  expect(await report(reader, id, { include: true })).toMatchObject([{ text: 'An insult', removable: false }])
+})
+
+it('does not open a private post to a reporter or an operator who only knows its id', async () => {
+  const { id } = await share('For Cy alone', { people: [cy.address] })
+  for (const from of [bo, operator])
+    expect(await report(from, id, { include: true, forward: true })).toEqual([{ id, public: false, removable: false }])
+})
+
+it('does not show a post in a report about someone who did not write it', async () => {
+  const { id } = await share('By Ada', { public: true })
+  expect(await report(cy, id, { who: bo.did })).toEqual([])
+})
+
+it('takes a public post from its page and its readers, but not its conversation from the author', async () => {
+  const { id: conversation } = await ada.call('library.capture', { text: 'A recipe for trouble' })
+  const { id, url } = await ada.call('shares.create', { items: [conversation], policy: { public: true } })
+  await settled(operator, bo)
+  expect([await feedIds(bo), (await fetch(url ?? '')).status]).toEqual([expect.arrayContaining([id]), 200])
+  await operator.call('reports.take-down', { post: url ?? '' })
+  await settled(operator, bo)
+  expect(await feedIds(bo)).not.toContain(id)
+  expect((await fetch(url ?? '')).ok).toBe(false)
+  await expect(ada.call('shares.edit', { share: id, policy: { public: true } })).rejects.toMatchObject({ code: 'conflict' })
+  expect((await ada.call('conversations.list', {})).items).toMatchObject([{ id: conversation }])
+})
+
+it('tells the author why a link was taken down, even if they have blocked the operator', async () => {
+  await ada.call('people.block', { who: operator.did })
+  const { id, link } = await share('Stolen', { link: true })
+  expect(await report(cy, link ?? '')).toEqual([{ id, public: false, removable: true }])
+  await operator.call('reports.take-down', { post: link ?? '', reason: 'Copyright' })
+  expect((await fetch(`${operator.url}/s/${id}/package`)).status).toBe(404)
+  expect((await ada.call('notifications.list', {})).items[0]).toMatchObject({ kind: 'takedown', text: '“Stolen”: Copyright' })
+})
+
+it('takes down a public reply', async () => {
+  const post = await share('Hello', { public: true })
+  const { id } = await cy.call('feed.reply', { id: post.id, text: 'Spam' })
+  await settled(operator, bo)
+  expect(await report(ada, id, { who: cy.did })).toMatchObject([{ text: 'Spam', removable: true }])
+  await operator.call('reports.take-down', { post: id })
+  await settled(operator, bo)
+  expect((await ada.call('feed.thread', { id: post.id })).replies).toEqual([])
+})
+
+it('lets only the operator take a post down', async () => {
+  const { id } = await share('Stays', { public: true })
+  await expect(cy.call('reports.take-down', { post: id })).rejects.toMatchObject({ code: 'forbidden' })
+})
+
+it('refuses to take down a private post, a draft or another node’s post', async () => {
+  const others = [
+    await share('Private', { people: [cy.address] }),
+    await ada.call('shares.create', { comment: 'Draft', draft: true, policy: { public: true } }),
+    await bo.call('shares.create', { comment: 'Elsewhere', policy: { public: true } }),
+    { id: 'nonsense' },
+  ]
+  for (const { id } of others)
+    await expect(operator.call('reports.take-down', { post: id })).rejects.toMatchObject({ code: 'not-found' })
+})
