@@ -49,7 +49,17 @@ function sizeOf(value: Json | undefined, depth = 0): number {
 }
 
 const isSpoken = ({ role, hidden, folded }: Message): boolean => (role === 'user' || role === 'assistant') && !hidden && !folded
+/** Steps only repeat a part's text. */
+const withoutSteps = (part: Part): object => (part.steps ? { ...part, steps: undefined } : part)
 const textOf = (part: Part): string => ('text' in part ? (part.text ?? '') : '')
+
+function placedLines(messages: readonly Message[]): Set<string> {
+  const lines = new Set<string>()
+  for (const { parts, extra } of messages)
+    for (const text of stringsIn([parts.map(withoutSteps), extra?.['around'], extra?.['written'], extra?.['injected']]))
+      for (const line of text.split('\n')) if (line.length >= 10) lines.add(line)
+  return lines
+}
 
 /** A reader of JSON keeps what it did not place in `extra`, so that is compared. A reader of text gives its source. */
 function textLost({ messages }: Conversation, sourceText: string | undefined): ImportReason | undefined {
@@ -60,26 +70,25 @@ function textLost({ messages }: Conversation, sourceText: string | undefined): I
   }
   const much = Math.max(MUCH.characters, MUCH.share * placed)
   if (kept < much) return undefined
-  const known = new Set<string>()
-  for (const { parts, extra } of messages)
-    for (const text of stringsIn([parts, extra?.['around'], extra?.['written'], extra?.['injected']]))
-      for (const line of text.split('\n')) if (line.length >= 10) for (const end of endsOf(line)) known.add(end)
   const sources =
     sourceText === undefined
       ? messages.flatMap((message, at) =>
           isSpoken(message) ? { at, lines: [...stringsIn(message.extra, keptApart)].join('\n').split('\n') } : [],
         )
       : [{ at: undefined, lines: sourceText.split('\n') }]
-  let characters = 0
-  let first: { example: string; line: number; message: number | undefined } | undefined
-  for (const { at, lines } of sources)
-    for (const [index, line] of lines.entries()) {
-      if (!isSentence(line) || endsOf(line).some((end) => known.has(end))) continue
-      characters += line.length
-      first ??= { example: exampleOf(line), line: index + 1, message: at }
-    }
+  let lost = sources.flatMap(({ at, lines }) =>
+    lines.flatMap((text, index) => (text.length < MIN_SENTENCE_LENGTH ? [] : { text, line: index + 1, message: at })),
+  )
+  const sizeOfLost = (): number => lost.reduce((sum, { text }) => sum + text.length, 0)
+  // Nearly every line is kept as it is, so the slow comparison by ends is rarely needed.
+  const lines = placedLines(messages)
+  lost = lost.filter(({ text }) => !lines.has(text) && isSentence(text))
+  if (sizeOfLost() < much) return undefined
+  const ends = new Set(lines.values().flatMap(endsOf))
+  lost = lost.filter(({ text }) => !endsOf(text).some((end) => ends.has(end)))
+  const [first, characters] = [lost[0], sizeOfLost()]
   if (!first || characters < much) return undefined
-  const { example, line, message } = first
+  const [{ line, message }, example] = [first, exampleOf(first.text)]
   return message === undefined
     ? importReason('text-lost', { characters, line, example })
     : importReason('fields-lost', { characters, message: message + 1, example })
