@@ -73,6 +73,22 @@ describe('unknown API paths', () => {
 })
 
 describe('the web UI', () => {
+  it.each([
+    ['gzip, deflate, br', 'br'],
+    ['br;q=0, GZIP; q=0.5', 'gzip'],
+    ['gzip;q=0.0, brotli', null],
+    ['identity', null],
+  ])('answers Accept-Encoding “%s” with the encoding %s', async (accepted, encoding) => {
+    const page = testFolder()
+    await open({ config: { page } })
+    for (const text of ['one '.repeat(500), 'two '.repeat(500)]) {
+      await writeFile(join(page, 'a.js'), text)
+      const answer = await fetch(`http://127.0.0.1:${server.port}/a.js`, { headers: { 'accept-encoding': accepted } })
+      expect([answer.headers.get('content-encoding'), answer.headers.get('vary')]).toEqual([encoding, 'accept-encoding'])
+      expect(await answer.text()).toBe(text)
+    }
+  })
+
   it('is served from its static folder, but requests for symlinks, dotfiles or paths outside the folder are refused', async () => {
     const directory = testFolder()
     await mkdir(join(directory, 'page', 'assets'), { recursive: true })

@@ -1,10 +1,11 @@
 /** The library for a command that waits for the watched folders to be imported. */
 import { settingsDigest } from '../../config/settings-digest.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Context, OpenKeychainOptions } from '../cli/context.ts'
 import type { NodeClient } from './client.ts'
 import { connect } from './connect.ts'
-import { repeatIfLost } from './start.ts'
+import { repeatIfLost, startNode } from './start.ts'
 
 export interface Library extends AsyncDisposable {
   /**
@@ -14,6 +15,10 @@ export interface Library extends AsyncDisposable {
   use<T>(work: (node: NodeClient) => Promise<T>, isRepeatable?: boolean): Promise<T>
   /** Closes the store if this process has it. The next `use` opens it again. */
   release(): Promise<void>
+  /** Leaves the store to a node in the background, if one can start. It cannot if its passphrase must be typed. */
+  moveToBackground(): Promise<void>
+  /** Whether the node ends with this process. */
+  isOwn(): boolean
 }
 
 /** Uses the running node. Without one, this process imports, and serves the agents meanwhile. */
@@ -53,6 +58,12 @@ export function openLibrary(context: Context, wishes: OpenKeychainOptions): Libr
       return exclusive(() => (isRepeatable ? repeatIfLost(once) : once()))
     },
     release,
+    isOwn: () => held !== undefined,
+    async moveToBackground() {
+      if (!held || config.databaseUrl !== undefined) return
+      await release()
+      await startNode(context.place, { background: 'agents', signal: context.signal }).catch(ignoreErrors())
+    },
     [Symbol.asyncDispose]: release,
   }
 }

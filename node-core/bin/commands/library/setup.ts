@@ -5,6 +5,7 @@ import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { dataDirectoryOf } from '../../../config/config.ts'
 import { agentClients, agentNames, type Setup, setupTargets } from '../../../contract/api/library/agents.ts'
+import { BACKLOG_SESSIONS } from '../../../contract/api/library/watching.ts'
 import { START_AT_LOGIN } from '../../../contract/desktop/cli.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
@@ -30,6 +31,8 @@ import { storeState } from '../../secrets/lost-store.ts'
 import { checkAgents } from '../server/doctor-agents.ts'
 
 const BY_HAND = 'You can add the text above to the files yourself.'
+const CONTINUES =
+  'Your newest sessions are in. The older ones are imported in the background, and a backup has them only after that. “vivim imports” shows the progress.'
 
 const loadInstallation = () => import('../../cli/setup/installation.ts')
 
@@ -162,10 +165,15 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   await using library = await openOrCreate(context)
   const notes = await installProgram(config)
   await library.use((node) => followMovedHome(context, node), true)
+  if (asksFirst && plan.folders.some(({ files }) => files >= BACKLOG_SESSIONS)) await library.moveToBackground()
   const done = await applyPlan(config, plan, given, (folder) =>
     library.use((node) => node.call('watching.set', folder, signal), true),
   )
-  const failures = await waitForHistory(context, library)
+  const added = done.programs.filter(({ problem }) => !problem)
+  if (added.length > 0 && !terminal.json)
+    terminal.say(`Added to ${added.map(nameOf).join(', ')}. Restart them. “vivim setup --undo” removes it.`)
+  const { failures, continues } = await waitForHistory(context, library, asksFirst)
+  if (continues) notes.push(CONTINUES)
   const search = await library.use((node) => firstSearch(context, node), true)
   const { protectLibrary } = await import('../../cli/setup/protection.ts')
   notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst), true)))
@@ -178,7 +186,6 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
       (error: unknown) => failures.push(reasonOf(error)),
     )
 
-  const added = done.programs.filter(({ problem }) => !problem)
   // The programs' commands differ only in their limits, so one shows whether they get the keys.
   const findings = await checkAgents(
     config,
@@ -195,7 +202,6 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
     for (const { target, folder } of unwritten) printAdditions(context, await describeSetup(config, target, { ...given, folder }))
     if (unwritten.length > 0) terminal.print(BY_HAND)
     for (const problem of problems) terminal.print(`${terminal.bold('!!')}  ${oneLine(problem)}`)
-    if (added.length > 0) terminal.say(`Added to ${added.map(nameOf).join(', ')}. Restart them. “vivim setup --undo” removes it.`)
     terminal.say('Claude’s and ChatGPT’s own apps can connect too: “vivim setup connector”.')
   }
   sayNextSteps(context, added, notes)

@@ -5,6 +5,9 @@ import { programFolders, type WatchedProgram } from '../../library/sources.ts'
 import { defineMethods } from '../../method.ts'
 import { bytes, count, importId, nothing, time } from '../fields.ts'
 
+/** A folder with this many sessions to import starts with its newest. */
+export const BACKLOG_SESSIONS = 50
+
 const path = z.string().min(1).max(4096).describe('An absolute path on the node’s machine.')
 const kind = z
   .enum(['sessions', 'exports'])

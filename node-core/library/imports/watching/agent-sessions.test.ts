@@ -176,14 +176,16 @@ it('restores a deleted session that keeps growing only when the user imports it'
   expect(await messages()).toBe(6)
 })
 
-it('imports the last week of a long history before the rest', async () => {
+it('imports the newest sessions of a long history before the rest', async () => {
   for (let n = 0; n < 52; n++) {
-    writeFileSync(join(path, `s${n}.jsonl`), session(`s${n}`, 'Weft'))
-    utimesSync(join(path, `s${n}.jsonl`), 1, n < 50 ? 1 : store.clock.now() / 1000)
+    writeFileSync(join(path, `s${n}.jsonl`), session(`s${n}`, n < 32 ? 'Weft' : 'Warp'))
+    utimesSync(join(path, `s${n}.jsonl`), 1, 1 + n)
   }
-  const stored: number[] = []
-  const { watching } = await watch('1', async () => void stored.push((await store.call('conversations.list', {})).items.length))
-  expect(stored).toEqual([0, 2])
+  const stored: (string | null)[][] = []
+  const titles = async () => (await store.call('conversations.list', { limit: 100 })).items.map(({ title }) => title)
+  const { watching } = await watch('1', async () => void stored.push(await titles()))
+  expect(stored).toEqual([[], Array(20).fill('Warp')])
+  expect(await titles()).toHaveLength(52)
   await watching.close()
 })
 

@@ -1,7 +1,9 @@
 /** Selects and imports the next batch from a watched folder, and records the outcome. */
 import { basename } from 'node:path'
-import { DAY, HOUR } from '../../../contract/durations.ts'
+import { BACKLOG_SESSIONS } from '../../../contract/api/library/watching.ts'
+import { HOUR } from '../../../contract/durations.ts'
 import type { ErrorCode } from '../../../contract/errors.ts'
+import type { ImportId } from '../../../contract/ids.ts'
 import { agentNameOf } from '../../../contract/library/not-understood.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import { withAncestors } from '../../../text/rollout-names.ts'
@@ -20,8 +22,8 @@ const isSession = ({ source, format }: NonNullable<Recognised>): boolean =>
   agentNameOf(source) !== undefined && !/^(?:github-copilot|opencode|.*-text)$/.test(format)
 /** Formats that are not imported from export folders. */
 const sessionsOnly = /^(?:claude-code|codex)$/
-/** A backlog of this many files starts with an import of the last week's. */
-const BACKLOG_FILES = 50
+/** The first import of a backlog takes only this many sessions, the newest. */
+const FIRST_SESSIONS = 20
 /** A changed session gets an import of its own, which its later changes join. A backlog starts only this many at a time. */
 const MAX_NEWLY_FOLLOWED = 8
 const FOLLOWED_MS = HOUR
@@ -30,6 +32,8 @@ const FOLLOWED_MS = HOUR
 export interface AutoImportState {
   account: ImportOwner
   folder: WatchedFolder
+  /** The latest import since the node started. */
+  last: { import: ImportId; at: number } | null
   /** Maximum sessions per import. Reduced after a failure. */
   limit: number
   /** The recent imports of a single session, by each of its files. */
@@ -60,7 +64,7 @@ export async function importNext(state: AutoImportState, deps: AutoImportDeps, s
   const sessionOf = new Map<string, string>()
   // Unchanged files come last, and in imports of their own.
   const due = folder.ready().filter(({ isOutdated }) => !isOutdated)
-  const ready = due.length === 0 ? folder.ready() : folder.kind === 'sessions' ? newestOf(due, deps.clock.now()) : due
+  const ready = due.length === 0 ? folder.ready() : folder.kind === 'sessions' && !state.last ? newestOf(due) : due
   const known = await filterByFormat(folder, ready, all, recognise, sessionOf)
   let result: AutoImportResult = { rest: 'none', limit }
   if (known.length === 0) return result
@@ -95,9 +99,13 @@ export async function importNext(state: AutoImportState, deps: AutoImportDeps, s
   return result
 }
 
-function newestOf(ready: readonly PendingFile[], now: number): readonly PendingFile[] {
-  const recent = ready.filter(({ modified }) => now - modified < 7 * DAY)
-  return recent.length > 0 && ready.length - recent.length >= BACKLOG_FILES ? recent : ready
+function newestOf(ready: readonly PendingFile[]): readonly PendingFile[] {
+  const sessions = ready.filter(({ path }) => !isToolResult(path) && !path.includes('/subagents/'))
+  if (sessions.length < BACKLOG_SESSIONS) return ready
+  const newest = sessions.sort((a, b) => b.modified - a.modified).slice(0, FIRST_SESSIONS)
+  // A session's other files are in a folder of its name.
+  const folders = newest.map(({ path }) => path.replace(/(?:\.jsonl)?$/, '/'))
+  return ready.filter((file) => newest.includes(file) || folders.some((folder) => file.path.startsWith(folder)))
 }
 
 /** Recognizing starts a thread, which would cost more than importing a turn. */

@@ -68,7 +68,6 @@ export interface Watching {
 }
 
 interface Watched extends AutoImportState {
-  last: WatchedFolderStatus['last']
   /** Earliest time for any import (`notBefore`), and for one that only updates known sessions (`again`). */
   notBefore: number
   again: { lines: number; whole: number }
@@ -156,7 +155,10 @@ export function createWatching(parts: WatchingDeps): Watching {
       const now = clock.monotonic()
       const able = [...all.values()].filter(({ folder }) => folder.ready().length > 0).sort((a, b) => newestIn(b) - newestIn(a))
       const due = able.filter((one) => dueAt(one) <= now)
-      const next = due.find(({ askers }) => askers > 0) ?? due[0]
+      const asked = due.filter(({ askers }) => askers > 0)
+      const first = asked.length > 0 ? asked : due
+      // Each folder's newest sessions come before the rest of any backlog.
+      const next = first.find(({ last, folder }) => !last && folder.kind === 'sessions') ?? first[0]
       if (tasks.signal.aborted || able.length === 0) return
       if (!next?.askers && !workPolicy.allows('maintenance')) return rest()
       if (parts.importing()) return turnIn(next?.askers ? ASKED_RETRY_MS : BUSY_RETRY_MS)
