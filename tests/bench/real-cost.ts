@@ -9,8 +9,14 @@ import { readOptions } from './kit/options.ts'
 import { agentSearch, importing } from './kit/real-cost/library-rows.ts'
 import type { Given, Measure } from './kit/real-cost/nodes.ts'
 import { openingShared, staticFiles } from './kit/real-cost/page-rows.ts'
+import { emptySearch, friendsDisk, sharedQuestion, sharedSearch } from './kit/real-cost/post-rows.ts'
 
 const measures: Record<string, Measure> = {
+  'shared-question': sharedQuestion,
+  'circle-300': emptySearch(300),
+  'circle-3000': emptySearch(3000),
+  'search-shared': sharedSearch,
+  'disk': friendsDisk,
   'agent-search': agentSearch,
   'open-shared': openingShared,
   'static-files': staticFiles,

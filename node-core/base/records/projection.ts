@@ -16,6 +16,7 @@ const contentCollections: readonly string[] = [
   'chats.message',
   'chats.unread',
   'feed.post',
+  'feed.removed-copy',
   'feed.response',
   'models.declined',
 ]

@@ -2,6 +2,7 @@
  * When contacts catch up, the author of a private post supplies the replies and deletions that it relays to the audience. Only
  * the latest are compared, because a ledger would need a row for each reply and reader. Older ones come when a thread is opened.
  */
+
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
@@ -9,6 +10,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { FeedDeps } from './deps.ts'
 import { threadMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
+import { removedCopies } from './removed-copies.ts'
 import { isReply, loggedResponses } from './responses.ts'
 import { isShareable, type Threads } from './threads.ts'
 
@@ -18,7 +20,12 @@ const ROWS_PER_STEP = 200
 const ID_LENGTH = 12
 
 /** The replies under the recipient's posts, as the end of the id and the revision. The list is complete from revision `from` on. */
-const holdings = z.object({ from: time, replies: z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST) })
+const holdings = z.object({
+  from: time,
+  replies: z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST),
+  /** The posts whose copy was removed. Their replies would otherwise be sent with every answer. */
+  unwanted: z.array(z.string().max(ID_LENGTH)).max(LATEST).optional(),
+})
 
 export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): void {
   const { context, people, reconcile, responses, sharing } = deps
@@ -45,7 +52,8 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
     async holds({ account, peer }) {
       const { from, byAuthor } = await latest(account)
       const replies = (byAuthor.get(peer) ?? []).map(({ id, revision }): [string, number] => [id.slice(-ID_LENGTH), revision])
-      return { from, replies }
+      const { items } = await context.records(account).list(removedCopies, { group: peer, limit: LATEST })
+      return { from, replies, ...(items.length > 0 && { unwanted: items.map(({ key }) => key.slice(-ID_LENGTH)) }) }
     },
     async *supply({ account, peer }, theirs) {
       const known = new Map(theirs.replies)
@@ -53,6 +61,7 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
         ({ id, revision, isRemoved }) => revision > (known.get(id.slice(-ID_LENGTH)) ?? (isRemoved ? Infinity : theirs.from)),
       )
       for (const [id, changes] of Map.groupBy(missing.reverse(), ({ post }) => post.id)) {
+        if (theirs.unwanted?.includes(id.slice(-ID_LENGTH))) continue
         const post = (await posts.find(account, id))?.post
         if (!post || post.audience === 'public' || !(await sharing.recipients(account, id)).includes(peer)) continue
         if (!(await sharing.authorize(account, id, peer, 'view')).allowed) continue

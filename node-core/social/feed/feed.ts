@@ -22,6 +22,7 @@ import { publicQuotation } from './passages.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
 import { readersOf } from './readers.ts'
+import { receivedHandlers } from './received.ts'
 import { createRecent } from './recent.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
@@ -305,6 +306,11 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
           return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
         }),
       ),
+      'feed.remove-copy': ifOpen(async ({ id }, { account }) => {
+        if (!(await posts.removeCopy(account, id))) throw new VivimError('not-found', 'There is no such post.')
+        return {}
+      }),
+      ...receivedHandlers(deps, posts),
       'retention.get': (_, { account }) => timeline.retention(account),
       async 'retention.set'(change, { account }) {
         await people.requireProfile(account)

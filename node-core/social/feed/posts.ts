@@ -13,6 +13,7 @@ import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
 import { createPositions } from './positions.ts'
+import { removedCopies } from './removed-copies.ts'
 import { correctCopies } from './reply-copies.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
 import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
@@ -42,7 +43,8 @@ export function createPosts(deps: FeedDeps) {
   const listeners: PostListener[] = []
 
   const isStale = async (account: Did, post: StoredPost): Promise<boolean> =>
-    post.revision <= ((await removedRevisions.get(account, post.id)) ?? -1)
+    post.revision <= ((await removedRevisions.get(account, post.id)) ?? -1) ||
+    (await records(account).get(removedCopies, post.id)) !== undefined
 
   /** The notification that a post deserves, if it is addressed to the account. */
   async function noticeFor(account: Did, { audience, mentions, content, author }: StoredPost) {
@@ -171,6 +173,18 @@ export function createPosts(deps: FeedDeps) {
     put,
     remove,
     isStale,
+    /** Returns whether the post was there. Error: `bad-request` unless it is someone else's private post. */
+    removeCopy: (account: Did, id: string): Promise<boolean> =>
+      withPost(account, id, async () => {
+        const post = (await timeline.get(account, id))?.post
+        if (!post) return false
+        if (post.author === account) throw new VivimError('bad-request', 'This is your own post. Revoke it instead.')
+        if (!belongsInLog(account, post))
+          throw new VivimError('bad-request', 'Public and Fediverse posts are removed by the retention limits.')
+        await records(account).update((batch) => batch.put(removedCopies, id, { author: post.author }))
+        await erase(account, post)
+        return true
+      }),
     forgetRemoval: removedRevisions.delete,
     listeners,
     mayMention,

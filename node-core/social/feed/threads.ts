@@ -23,6 +23,7 @@ import {
   threadRequest,
 } from './messages.ts'
 import type { Posts } from './posts.ts'
+import { removedCopies } from './removed-copies.ts'
 import { isPhoneThread, loggedResponses, type Response, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
 import { notifyOfReply } from './thread-notices.ts'
@@ -163,7 +164,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     withPost(account, update.post, async () => {
       const { post: id, replies, deleted, likes, reshares } = update
       const post = (await posts.find(account, id))?.post
-      if (!post) await early.keep(account, from, update)
+      if (!post && !(await deps.context.records(account).get(removedCopies, id))) await early.keep(account, from, update)
       if (post?.author !== from) return
       for (const relayed of replies) {
         const reply = await unwrap(account, post, relayed)

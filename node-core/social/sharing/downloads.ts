@@ -172,7 +172,9 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     },
     updateKept,
     keepPackage: (account: Did, post: StoredPost): void => tasks.run(`keep ${account} ${post.id}`, () => keep(account, post)),
-    releasePackage: (account: Did, id: string): Promise<void> =>
-      context.records(account).update((batch) => batch.delete(keptPackages, id)),
+    async releasePackage(account: Did, id: string): Promise<void> {
+      await context.records(account).update((batch) => batch.delete(keptPackages, id))
+      await deps.additions.forget(account, id)
+    },
   }
 }

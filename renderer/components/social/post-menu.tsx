@@ -1,4 +1,4 @@
-import { Bell, BellOff, Flag, Link2, Pin, PinOff, SquarePen, Undo2, Volume2, VolumeX } from 'lucide-react'
+import { Bell, BellOff, Flag, Link2, Pin, PinOff, SquarePen, Trash2, Undo2, Volume2, VolumeX } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
 import { type FeedItem, feed, MAX_PINS } from '../../../node-core/contract/api/social/feed.ts'
@@ -6,6 +6,7 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
+import { isFediverse } from '../../../node-core/contract/social/actor-kind.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
@@ -31,7 +32,7 @@ export function PostMenu({ post }: { post: FeedItem }) {
   const mayAct = useCapability('share')
   const [path, navigate] = useLocation()
   const [enabled, setEnabled] = useState(false)
-  const [dialog, setDialog] = useState<'revoke' | 'report'>()
+  const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
   const isMuted = useRead(feed['feed.thread'], { id, stored: true }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
@@ -70,13 +71,14 @@ export function PostMenu({ post }: { post: FeedItem }) {
       toast({ words: text('circles.pin.full', { count: MAX_PINS }) })
     }
   }
-  const revoke: Action = async (call) => {
+  const takeAway: Action = async (call) => {
     close()
-    await call(shares['shares.revoke'], { share: id })
+    await (own ? call(shares['shares.revoke'], { share: id }) : call(feed['feed.remove-copy'], { id }))
     if (path.startsWith('/post/')) navigate('/feed', { replace: true })
   }
 
   const { name } = author
+  const isKept = !own && audience !== 'public' && !isFediverse(author.id)
   const groups: (MenuItem | false)[][] = [
     [
       { name: text('reader.link'), icon: Link2, act: run(copyLink) },
@@ -110,6 +112,7 @@ export function PostMenu({ post }: { post: FeedItem }) {
     ],
     [
       mayAct && own && { name: text('social.shares.revoke'), icon: Undo2, danger: true, act: () => setDialog('revoke') },
+      mayAct && isKept && { name: text('received.remove'), icon: Trash2, danger: true, act: () => setDialog('remove') },
       mayAct && !own && { name: text('social.report'), icon: Flag, danger: true, act: () => setDialog('report') },
     ],
   ]
@@ -127,10 +130,21 @@ export function PostMenu({ post }: { post: FeedItem }) {
             title={text('social.shares.revoke')}
             action={text('social.shares.revoke')}
             danger
-            confirm={run(revoke, text('posts.revoked'))}
+            confirm={run(takeAway, text('posts.revoked'))}
             close={close}
           >
             <p>{text('social.share.revoking')}</p>
+          </Confirm>
+        )}
+        {dialog === 'remove' && (
+          <Confirm
+            title={text('received.remove')}
+            action={text('social.remove')}
+            danger
+            confirm={run(takeAway, text('received.removed', { removed: 1 }))}
+            close={close}
+          >
+            <p>{text('received.warning')}</p>
           </Confirm>
         )}
       </Suspense>

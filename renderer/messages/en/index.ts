@@ -36,6 +36,7 @@ import reader from './reader.json' with { type: 'json' }
 import readers from './readers.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
 import recall from './recall.json' with { type: 'json' }
+import received from './received.json' with { type: 'json' }
 import redaction from './redaction.json' with { type: 'json' }
 import repair from './repair.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
@@ -88,6 +89,7 @@ export default {
   ...push,
   ...reader,
   ...realtime,
+  ...received,
   ...redaction,
   ...repair,
   ...restore,

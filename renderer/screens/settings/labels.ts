@@ -16,7 +16,7 @@ const prefixes: Partial<Record<SectionId, readonly string[]>> = {
   moderation: ['social.moderation', 'social.domain', 'social.report', 'social.retention'],
   backup: ['settings.backup'],
   keys: ['settings.keys', 'settings.locks'],
-  storage: ['settings.storage', 'settings.export', 'settings.delete', 'settings.maintenance'],
+  storage: ['settings.storage', 'settings.export', 'settings.delete', 'settings.maintenance', 'received.title'],
   status: ['settings.status'],
   api: ['tokens.', 'agents.', 'recall.brief', 'readers.reads'],
   hosting: ['hosting.accounts', 'hosting.invites'],

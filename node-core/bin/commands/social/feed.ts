@@ -4,7 +4,7 @@ import type { Notification } from '../../../contract/api/social/notifications.ts
 import { didPattern } from '../../../contract/ids.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { command } from '../../cli/arguments.ts'
-import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { bytes, formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import { validators } from '../../cli/values/validators.ts'
 
@@ -122,6 +122,39 @@ const retention = command({
   },
 })
 
+const storage = command({
+  name: 'feed storage',
+  summary: 'shows the space that other people’s private posts take, by circle',
+  options: {},
+  examples: [['feed storage', 'the largest first']],
+  run: ({ context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.storage', {}, signal),
+      ({ items }) =>
+        items.length === 0
+          ? 'You hold no private posts of other people.'
+          : items.map(
+              (one) => `${oneLine(one.circle?.name ?? 'Shared directly')}: ${pluralize(one.posts, 'post')}, ${bytes(one.bytes)}`,
+            ),
+    ),
+})
+
+const remove = command({
+  name: 'feed remove',
+  summary: 'removes your copy of someone else’s private post; this cannot be undone',
+  words: 'ID',
+  least: 1,
+  options: {},
+  examples: [['feed remove ID', 'by an id from “vivim feed”']],
+  run: ({ words: [id = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.remove-copy', { id }, signal),
+      () => 'Your copy is removed.',
+    ),
+})
+
 const reply = command({
   name: 'reply',
   summary: 'replies to a post or a reply; the post’s audience sees it',
@@ -208,6 +241,8 @@ export const feedCommands = [
   list,
   show,
   retention,
+  storage,
+  remove,
   reply,
   deleteReply,
   reaction('like', 'likes a post or a reply'),

@@ -81,6 +81,13 @@ export const retention = z.object({
 export const defaultRetention = { days: 90, posts: 50_000, megabytes: 500 }
 export type Retention = z.output<typeof retention>
 
+const receivedPosts = z.object({
+  circle: post.shape.circle.unwrap().nullable().describe('Null for the posts that were shared with you directly.'),
+  posts: count,
+  bytes: count.describe('Their text and files, without replies and the search index.'),
+})
+export type ReceivedPosts = z.output<typeof receivedPosts>
+
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share', errors: ['not-found', 'profile-needed'] } as const
 const above = z.int().describe('How many pixels above the window the unit starts.')
@@ -334,6 +341,37 @@ export const feed = defineMethods({
     input: one,
     output: z.object({ id: conversationId }),
     errors: ['not-found', 'storage-full', 'peer-unreachable', 'network-off'],
+  },
+  'feed.remove-copy': {
+    ...write,
+    http: 'DELETE /api/v1/feed/{id}/copy',
+    protective: true,
+    summary:
+      'Removes your copy of someone else’s private post, with its replies. Neither an edit nor catching up brings it back.',
+    reads: 'library',
+    input: one,
+    output: nothing,
+  },
+  'feed.storage': {
+    ...read,
+    capability: 'admin',
+    http: 'GET /api/v1/received-posts',
+    summary: 'Lists the space that other people’s private posts take, by circle, the largest first.',
+    input: z.strictObject({}),
+    output: pageOf(receivedPosts),
+    errors: [],
+  },
+  'feed.remove-copies': {
+    ...write,
+    capability: 'admin',
+    http: 'POST /api/v1/received-posts/remove',
+    protective: true,
+    summary: 'Removes your copies of other people’s posts in a circle.',
+    input: z.strictObject({
+      circle: circleId.nullable().describe('Null for the posts that were shared with you directly.'),
+      before: time.optional().describe('Only those that were last changed before this time.'),
+    }),
+    output: z.object({ removed: count }),
   },
   'retention.get': {
     ...read,

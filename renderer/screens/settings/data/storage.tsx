@@ -8,6 +8,7 @@ import { Fact, Facts, HelpText, Page, PageSection } from '../../../components/pa
 import { type StorageUse, useStorage } from '../../../queries/storage.ts'
 import { DataFolder } from './data-folder.tsx'
 import { ExportPart } from './export.tsx'
+import { ReceivedPostsPart } from './received-posts.tsx'
 import css from './storage.module.css'
 
 /** In the order of the bar and the table. */
@@ -25,6 +26,7 @@ export function StorageSection() {
       {!isLoading && (
         <>
           <ExportPart />
+          <ReceivedPostsPart />
           <PageSection title={text('settings.delete')}>
             <HelpText>{text('settings.delete.all', { command })}</HelpText>
             <DataFolder />

@@ -1,0 +1,52 @@
+/** Measures and removes the private posts of other people. No retention limit applies to them. */
+import { setImmediate } from 'node:timers/promises'
+import type { feed, ReceivedPosts } from '../../contract/api/social/feed.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { FeedDeps } from './deps.ts'
+import type { Posts } from './posts.ts'
+import { loggedPosts } from './timeline.ts'
+
+const POSTS_PER_STEP = 50
+
+export function receivedHandlers(
+  { context: { records, blobs } }: FeedDeps,
+  posts: Posts,
+): Pick<Handlers<typeof feed>, 'feed.storage' | 'feed.remove-copies'> {
+  /** Newest first. */
+  async function* received(account: Did, signal: AbortSignal): AsyncGenerator<StoredPost> {
+    let cursor: string | undefined
+    do {
+      await setImmediate(undefined, { signal })
+      const { items, next } = await records(account).list(loggedPosts, { cursor, limit: POSTS_PER_STEP })
+      for (const { value } of items) if (value.post.author !== account) yield value.post
+      cursor = next ?? undefined
+    } while (cursor)
+  }
+
+  return {
+    async 'feed.storage'(_, { account, signal }) {
+      const byCircle = new Map<string | undefined, ReceivedPosts>()
+      for await (const post of received(account, signal)) {
+        const sum = byCircle.get(post.circle?.id) ?? { circle: post.circle ?? null, posts: 0, bytes: 0 }
+        const inPackage = (post.package && (await blobs.size(account, post.package.blob))) ?? 0
+        sum.posts++
+        sum.bytes += Buffer.byteLength(JSON.stringify(post)) + inPackage
+        byCircle.set(post.circle?.id, sum)
+      }
+      return { items: [...byCircle.values()].sort((a, b) => b.bytes - a.bytes), next: null }
+    },
+    async 'feed.remove-copies'({ circle, before = Infinity }, { account, signal }) {
+      let [found, removed] = [0, 0]
+      for await (const post of received(account, signal)) {
+        if ((post.circle?.id ?? null) !== circle) continue
+        found++
+        if ((post.updated ?? post.published) < before && (await posts.removeCopy(account, post.id))) removed++
+      }
+      if (found === 0) throw new VivimError('not-found', 'You hold no such posts.')
+      return { removed }
+    },
+  }
+}

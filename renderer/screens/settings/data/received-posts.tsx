@@ -1,0 +1,79 @@
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { feed, type ReceivedPosts } from '../../../../node-core/contract/api/social/feed.ts'
+import { DAY } from '../../../../node-core/contract/durations.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { useCapability } from '../../../app/session/session-context.tsx'
+import { Button } from '../../../components/button.tsx'
+import { formatBytes } from '../../../components/format/bytes.ts'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import { Confirm } from '../../../components/overlays/confirm.tsx'
+import { useToast } from '../../../components/overlays/toasts.tsx'
+import { HelpText, PageSection } from '../../../components/parts.tsx'
+import { Select } from '../../../components/social/controls.tsx'
+import social from '../../../components/social/social.module.css'
+import { useAction, useRead } from '../../../queries/social.ts'
+import css from './received-posts.module.css'
+
+/** In days. 0 stands for all posts. */
+const AGES = [365, 90, 30, 0]
+
+export function ReceivedPostsPart() {
+  const text = useText()
+  const { data } = useRead(feed['feed.storage'], {}, { enabled: useCapability('admin') })
+  if (!data?.items.length) return null
+  return (
+    <PageSection title={text('received.title')}>
+      <HelpText>{text('received.limits')}</HelpText>
+      {data.items.map((item) => (
+        <CircleSpace key={item.circle?.id ?? ''} {...item} />
+      ))}
+    </PageSection>
+  )
+}
+
+function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
+  const text = useText()
+  const intl = useIntl()
+  const toast = useToast()
+  const { mutate, error, isPending } = useAction()
+  const [age, setAge] = useState<number>()
+  const name = circle?.name ?? text('received.direct')
+  const title = text('received.remove.from', { name })
+  const remove = (): void =>
+    mutate(async (call) => {
+      const before = age ? Date.now() - age * DAY : undefined
+      toast({ words: text('received.removed', await call(feed['feed.remove-copies'], { circle: circle?.id ?? null, before })) })
+      setAge(undefined)
+    })
+  return (
+    <div className={css.circle}>
+      <span>
+        <bdi>{name}</bdi>
+        <span className={social.soft}>{text('received.size', { posts, size: formatBytes(bytes, intl) })}</span>
+      </span>
+      <Button aria-label={`${text('social.remove')}: ${name}`} onClick={() => setAge(AGES[0])}>
+        {text('social.remove')}…
+      </Button>
+      {age !== undefined && (
+        <Confirm
+          title={title}
+          action={text('social.remove')}
+          danger
+          busy={isPending}
+          confirm={remove}
+          close={() => setAge(undefined)}
+        >
+          <Select
+            label={text('received.which')}
+            value={age}
+            onChange={(event) => setAge(Number(event.target.value))}
+            options={AGES.map((days) => [String(days), days ? text('received.older', { days }) : text('received.all')])}
+          />
+          <p>{text('received.warning')}</p>
+          {error && <ErrorNotice error={error} />}
+        </Confirm>
+      )}
+    </div>
+  )
+}
