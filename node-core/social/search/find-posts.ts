@@ -49,7 +49,7 @@ export async function hitOf(
   const [passage, text = ''] = [whole.passages[at], shown[at]]
   if (!passage) return undefined
   const source = work && withWork >= 0 ? work.text : text
-  const { start, corrected, ...piece } = snippet(source, query)
+  const { start, corrected, ...piece } = snippet(source.toWellFormed(), query)
   const offset = passage.start + text.indexOf(source) + start
   const found = piece.marks.map(([from, to]): [number, number] => [offset + from, offset + to])
   const title = withoutSecrets && social.title ? ((await texts.shown(account, thread, true))?.[0] ?? null) : social.title

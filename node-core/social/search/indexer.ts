@@ -112,8 +112,12 @@ export function createIndexer<Source, Head, Draft extends Sized>(
 
   async function run(account: Did): Promise<void> {
     if (isOpen(account)) await sweep(account)
-    for (const part of index.parts) if (isOpen(account)) await catchUp(account, part, Infinity)
-    if (isOpen(account)) await index.maintain?.(account, () => isOpen(account))
+    try {
+      for (const part of index.parts) if (isOpen(account)) await catchUp(account, part, Infinity)
+    } finally {
+      // Removed words must leave the disk even if it is too full for new ones.
+      if (isOpen(account)) await index.maintain?.(account, () => isOpen(account))
+    }
     if (isOpen(account)) tasks.later(account, INTERVAL_MS, () => run(account))
   }
   function wake({ did }: { did: Did }): void {

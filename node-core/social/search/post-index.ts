@@ -107,11 +107,10 @@ export function createPostIndex(
     const { id } = accountOf(account)
     const isDue = clock.monotonic() - (purgedAt.get(account) ?? -Infinity) >= PURGE_GAP_MS
     const mustErase = isDue && (await reader.get('SELECT 1 FROM post_search_deleted WHERE account = ? LIMIT 1', [id]))
-    while (isOpen() && (await engine.merge(id, false)));
-    if (!mustErase) return
-    while (isOpen() && (await engine.merge(id, true)));
-    await engine.shrink()
-    purgedAt.set(account, clock.monotonic())
+    let merges = 0
+    for (const purge of mustErase ? [false, true] : [false]) while (isOpen() && (await engine.merge(id, purge))) merges++
+    if (mustErase || merges > 0) await engine.shrink()
+    if (mustErase) purgedAt.set(account, clock.monotonic())
   }
 
   const indexer = createIndexer<PostSource, PostHead, PostText>(context, {
