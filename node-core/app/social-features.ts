@@ -208,12 +208,13 @@ export const socialFeatures = networkFeatures
   .add('socialSearch', {
     hosted: ['related'],
     tables: { 18: socialSearchMigration, 24: postVectorsMigration, 26: postIndexMigration + postRowsMigration },
-    async create(context, { library, librarySearch, meaning, people, messages, feed }) {
+    async create(context, { library, librarySearch, workAhead, meaning, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
       return createSocialSearch(context, {
         sources: [contactSearchSource(people), messages.searchSource],
         ofPosts: { sources: feed.searchSources, engine: library.postEngine, people },
+        mayWorkAhead: workAhead.isAllowed,
         searchLibrary: librarySearch.byWords,
         relatedInLibrary: async (...asked) => await library.related(...asked, await meaning.isInstalled()),
       })

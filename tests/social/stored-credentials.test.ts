@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createCache } from '../../node-core/base/cache/index.ts'
+import { createCache, readCached } from '../../node-core/base/cache/index.ts'
 import { HOUR } from '../../node-core/contract/durations.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { FACTS_COLLECTION, type StoredCredentials } from '../../node-core/library/sessions/stored-credentials.ts'
 import { idleTimers } from '../kit/nodes/idle-timers.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'vivim-home-'))
@@ -113,4 +114,26 @@ it('erases the result with its conversation', async () => {
   await ada.call('conversations.delete', { conversation })
   await ada.node.idle()
   expect(await rowWith('rowan31pie')).toBeUndefined()
+})
+
+it('hides a word in a post once an update shows it to be a secret', async () => {
+  const session = claudeSession(home)
+  session.turn('Does the login work?', 'The puffin accepts elder63flower now.')
+  const circle = [await circleOf(ada, 'Team', [])]
+  const share = await publish(ada, '', { circles: circle }, { items: [await session.importInto(ada)] })
+  const find = async (q: string, withoutSecrets = true) =>
+    JSON.stringify(await ada.call('search.find', { q, circle, withoutSecrets }))
+  const stored = () => readCached(ada.context, ada.context.accountOf(ada.did), 'search.post-credentials', share)
+  await runIdleWork(ada)
+  expect(await stored()).toMatchObject({ positions: [] })
+  expect(await find('puffin')).toContain('elder63flower')
+
+  session.turn('Show the settings', 'DB_PASSWORD=elder63flower')
+  const { redactions } = await ada.call('shares.preview-update', { share, refresh: true })
+  await ada.call('shares.update', { share, keep: redactions.map(({ id }) => id) })
+  await ada.node.idle()
+  expect(await find('puffin', false)).toContain('elder63flower')
+  expect(await find('puffin')).toContain('accepts [redacted secret] now')
+  expect(await find('elder63flower')).toBe(await find('medlar19cake'))
+  expect(JSON.stringify(await stored())).not.toContain('elder')
 })

@@ -1,10 +1,12 @@
 /** Reads the passages of indexed posts from the posts themselves, with or without their credentials. */
 import { LRUCache } from 'lru-cache'
+import type { ContextWith } from '../../base/feature.ts'
 import type { Entry } from '../../base/records/index.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { bareSecrets, removeCredentials } from '../../library/redaction/index.ts'
+import { withoutPositions } from '../../text/found-credentials.ts'
 import { type Passage, passagesOf } from './passages.ts'
+import { createPostCredentials } from './post-credentials.ts'
 import type { IndexedPost, PostDocument } from './source.ts'
 
 export interface PostText extends PostDocument {
@@ -28,14 +30,13 @@ export async function readPost(
 
 export type PostTexts = ReturnType<typeof createPostTexts>
 
-export function createPostTexts() {
+export function createPostTexts(context: ContextWith<'clock' | 'storage'>) {
   const recent = new LRUCache<IndexedPost, PostText>({
     maxSize: CACHE_CHARACTERS,
     sizeCalculation: ({ length }) => Math.min(CACHE_CHARACTERS, length + ENTRY_CHARACTERS),
     ttl: MINUTE,
     ttlAutopurge: true,
   })
-  const knownChanges = new WeakMap<IndexedPost, Map<number, string>>()
 
   /** Undefined unless the post is still as it was indexed. */
   async function textOf(account: Did, post: IndexedPost): Promise<PostText | undefined> {
@@ -53,31 +54,23 @@ export function createPostTexts() {
     return text
   }
 
-  /** The passages that hold a credential, without it. A post is read whole, because any turn may show a word to be a secret. */
-  async function changesIn(account: Did, post: IndexedPost): Promise<Map<number, string> | undefined> {
-    const whole = !knownChanges.has(post) && (await textOf(account, post))
-    if (whole) {
-      const texts = whole.passages.map(({ text }) => text)
-      const redacted = await removeCredentials(texts, bareSecrets(whole.content.units))
-      knownChanges.set(post, new Map(redacted.entries().filter(([at, text]) => text !== texts[at])))
-    }
-    return knownChanges.get(post)
-  }
+  const credentialsIn = createPostCredentials(context, textOf)
 
   return {
     of: textOf,
+    credentialsIn,
     /** The text of each passage. Undefined if the post has changed. */
     async shown(account: Did, post: IndexedPost, withoutSecrets = false): Promise<string[] | undefined> {
-      const changes = withoutSecrets ? await changesIn(account, post) : new Map<number, string>()
-      return changes && (await textOf(account, post))?.passages.map(({ text }, at) => changes.get(at) ?? text)
+      const positions = withoutSecrets ? await credentialsIn(account, post) : []
+      const texts = (await textOf(account, post))?.passages.map(({ text }) => text)
+      return positions && texts && withoutPositions(texts, positions)
     },
     /** A passage with and without its credentials. Both are empty if it has none. */
     async compare(account: Did, post: IndexedPost, ordinal: number): Promise<{ text: string; redacted: string } | undefined> {
-      const changes = await changesIn(account, post)
-      const redacted = changes?.get(ordinal)
-      if (redacted === undefined) return changes && { text: '', redacted: '' }
+      const own = (await credentialsIn(account, post))?.filter(({ at }) => at === ordinal).map((one) => ({ ...one, at: 0 }))
+      if (!own?.length) return own && { text: '', redacted: '' }
       const passage = (await textOf(account, post))?.passages[ordinal]
-      return passage && { text: passage.text, redacted }
+      return passage && { text: passage.text, redacted: withoutPositions([passage.text], own).join('') }
     },
   }
 }

@@ -14,6 +14,7 @@ import { findPosts, type Posts } from './find-posts.ts'
 import { after, type Find, hitsOf, merge, noHits } from './pages.ts'
 import { createPostIndex } from './post-index.ts'
 import { createPostTexts } from './post-texts.ts'
+import { readPostsAhead } from './read-ahead.ts'
 import { type RelatedInLibrary, relatedHandler } from './related.ts'
 import type { SearchSource } from './source.ts'
 import { createWordIndex } from './word-index.ts'
@@ -72,15 +73,17 @@ export function createSocialSearch(
     ofPosts,
     searchLibrary,
     relatedInLibrary,
+    mayWorkAhead,
   }: {
     sources: readonly SearchSource[]
     ofPosts: Parameters<typeof createPostIndex>[1]
     searchLibrary: Handler<Find>
     relatedInLibrary: RelatedInLibrary
+    mayWorkAhead(): boolean
   },
 ): Feature<typeof search & typeof related> & { posts: Posts } {
   const words = { index: createWordIndex(context, sources), remove: cachedRemoval() }
-  const posts = { index: createPostIndex(context, ofPosts), texts: createPostTexts() }
+  const posts = { index: createPostIndex(context, ofPosts), texts: createPostTexts(context) }
 
   const find: Handler<Find> = async (given, call) => {
     const { in: scope = given.circle ? 'posts' : given.chat ? 'messages' : 'library', ...input } = given
@@ -136,7 +139,7 @@ export function createSocialSearch(
 
   return {
     handlers: { 'search.find': find, 'related.list': relatedHandler(posts, relatedInLibrary) },
-    tasks: [words.index.hooks, posts.index.hooks],
+    tasks: [words.index.hooks, posts.index.hooks, readPostsAhead(context, posts, mayWorkAhead)],
     posts,
   }
 }
