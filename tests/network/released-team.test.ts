@@ -11,8 +11,8 @@ import { joinCircle, replyTexts } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 import { cartError, cartFix, commit } from '../kit/social/steps.ts'
 
-async function circleWith(author: SocialNode, old: ProcessNode) {
-  const { id: circle } = await author.call('circles.create', { name: 'Shop team' })
+async function circleWith(author: SocialNode, old: ProcessNode, existing?: string) {
+  const circle = existing ?? (await author.call('circles.create', { name: 'Shop team' })).id
   await author.call('circles.invite', { circle, who: `old@${old.host}` })
   const state = async () => (await old.call('circles.list', {})).items[0]?.state
   await expect.poll(state).toBe('invited')
@@ -85,4 +85,21 @@ it('shows the chosen highlights of a short and a long post that only a member on
   await late.start()
   const shown = async () => (await late.call('feed.list', { cards: true })).items.map((item) => item.highlight?.text)
   await expect.poll(shown, { timeout: 60_000 }).toEqual([highlight, highlight])
+})
+
+it('keeps a node of 0.6.0 a full member of a circle with pins', { timeout: 240_000 }, async (context) => {
+  await requires(context, 'release')
+  await using old = await userOn(await releasedMachine({}, releases['0.6.0']), 'old')
+  await using author = await socialNode({ handle: 'author' })
+  const { id: circle } = await author.call('circles.create', { name: 'Library', history: true })
+  const { id } = await author.call('shares.create', { comment: 'Start here', policy: { circles: [circle] } })
+  await author.call('feed.pin', { id })
+  await circleWith(author, old, circle)
+  await expect.poll(async () => (await old.call('feed.list', { circle })).items).toMatchObject([{ id }])
+  await author.call('feed.unpin', { id })
+  await old.call('feed.reply', { id, text: 'Read it' })
+  await expect.poll(() => replyTexts(author, id)).toEqual(['Read it'])
+  await author.call('reconcile.run', {})
+  await expect.poll(() => author.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
+  for (const node of [author, old]) expect((await node.call('reconcile.status', {})).problems).toEqual([])
 })

@@ -43,6 +43,8 @@ const counts = async () => ({
   projects: await answer('projects.list'),
   hits: (await answer('search.find', { q: 'plan', in: 'all' })).total,
   posts: (await answer('feed.list', { person: ada.did, count: true })).total,
+  pins: await answer('feed.circle', { circle }),
+  liked: (await answer('feed.library', { circle, order: 'likes' })).items.length,
   topics: await answer('feed.topics', { circle }),
   shares: await answer('shares.of-circle', { circle }),
   unread: (await answer('notifications.list')).unread,
@@ -64,6 +66,7 @@ beforeAll(async () => {
   const items = [conversation]
   await ada.call('tags.add', { target: conversation, tag: 'walrus' })
   const post = (await ada.call('shares.create', { items, policy })).id
+  await ada.call('feed.pin', { id: post })
   const revoked = (await ada.call('shares.create', { items, policy })).id
   await ada.call('shares.revoke', { share: revoked })
   await ada.call('shares.follow', { share: post, automatic: true })

@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
+import { z } from 'zod'
+import { MINUTE } from '../../node-core/contract/durations.ts'
+import { defineMessage, Parked } from '../../node-core/network/delivery/index.ts'
 import { parkingLimits } from '../../node-core/network/delivery/parking.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
-import { circleOf, follow, joinCircle, publish } from '../kit/social/feed.ts'
+import { circleOf, follow, joinCircle, publish, send } from '../kit/social/feed.ts'
 
 it('gives a late member the posts and replies that their node had no room for before they accepted', async () => {
   const count = parkingLimits.perSender / 2
@@ -46,3 +49,34 @@ it.each([true, false])(
     expect(await cat.call('feed.circle', { circle })).toMatchObject({ arriving: null, pinned: history ? [{ id }] : [] })
   },
 )
+
+it('postpones a reminder when its recipient makes contact twice within a minute', async () => {
+  const withinMinute = new Set<() => void>()
+  await using ann = await socialNode({
+    handle: 'ann',
+    after(ms, run) {
+      const timer = setTimeout(run, ms)
+      if (ms > MINUTE / 2 && ms <= MINUTE) withinMinute.add(run)
+      return () => {
+        clearTimeout(timer)
+        withinMinute.delete(run)
+      }
+    },
+  })
+  await using cat = await socialNode({ handle: 'cat' })
+  const note = defineMessage('test.note', 'person', z.null(), { tracked: true })
+  let offers = 0
+  cat.delivery.on(note, () => {
+    offers++
+    throw new Parked('no room', false)
+  })
+  await ann.delivery.resolve(ann.did, cat.address)
+  await send(ann, cat, note, null)
+  for (let contact = 0; contact < 2; contact++) {
+    await ann.delivery.connected(ann.did, cat.did)
+    await settled(ann)
+  }
+  expect(offers).toBe(2)
+  for (const run of [...withinMinute]) run()
+  await expect.poll(() => offers).toBe(3)
+})
