@@ -15,6 +15,7 @@ import type { CleanupStack } from './cleanup.ts'
 import type { LibraryFeature } from './library.ts'
 import { openLanAccess } from './network/lan-access.ts'
 import { type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
+import { machineNames } from './network/tls.ts'
 import { watchFormerDevices } from './storage/former-devices.ts'
 import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
@@ -89,6 +90,7 @@ export async function createDevices(
     random,
     scheduler,
     name: config.deviceName,
+    names: () => machineNames([config.homeServer ?? [], config.names].flat()),
   })
   closing.push(() => lan.tls()?.close())
   const sessions = await createSessions({
@@ -130,7 +132,14 @@ export async function createDevices(
   })
   const reached = () => reachableAddresses({ ...config, host: lan.host() }, urls.local(), lan.tls(), urls.tunnel())
   const instance = nodeKey.did
-  const pairings = createPairings({ clock, random, ...authorization })
+  const pairings = createPairings({
+    ...authorization,
+    clock,
+    random,
+    canApprove: (account, device) =>
+      authorization.grantOf(account, device) !== undefined ||
+      authorization.grantOf(account, accountOf(account).device)?.capabilities.includes('grant') !== false,
+  })
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
     ...deviceHandlers({ ...grantDeps, rootOf: (account) => rootKeyOf({ keychain }, account) }),

@@ -154,10 +154,31 @@ export const features = socialFeatures
       })
     },
   })
-  // Last, because it starts replication, which may need the peer.
+  // Late, because it starts replication, which may need the peer.
   .add('renewal', {
     hosted: ['nodes.list', 'nodes.sync', 'nodes.remove'],
     create: async (_, { store, sync, devices }) => (await import('./renewal.ts')).createRenewalFeature(store, sync, devices),
+  })
+  .add('homeServer', {
+    create: async (context, { store, sync, devices: { lan }, renewal: { reauthorized }, dispatch }) =>
+      (await import('./home-server/serving.ts')).createServing(context, {
+        account: store.first.did,
+        call: (name, input) => internalApi(dispatch(), store.first.did)(name, input),
+        lan,
+        reauthorized,
+        lacksContent: async () => (await sync.lacking(store.first.id)) > 0,
+      }),
+  })
+  .add('servers', {
+    hosted: ['servers.list'],
+    create: async (context, { store, sync, pairing, peer, proxies, dispatch }) =>
+      (await import('./home-server/managing.ts')).createManaging(context, {
+        account: store.first.did,
+        call: (name, input) => internalApi(dispatch(), store.first.did)(name, input),
+        sync,
+        peers: (await import('./network/peer-sync.ts')).syncPeers(peer.host, proxies),
+        local: pairing.handlers,
+      }),
   })
 
 export const declarations = [...libraryFeatures.declarations, ...features.declarations]

@@ -129,11 +129,12 @@ export function createRenewalFeature(
   store: RenewedStore & StoreWith<'accountDeps' | 'accountOf'>,
   sync: Sync,
   devices: Pick<Devices, 'authorization' | 'onAuthorityChange'>,
-): Feature<typeof roots & typeof nodeMethods> {
+): Feature<typeof roots & typeof nodeMethods> & Pick<Renewal, 'reauthorized'> {
   const { keysOf, accountOf, accountDeps } = store
   const { renew, replaceGranter, reauthorized, begin, stop } = createRenewal(store, sync, devices)
   devices.onAuthorityChange((id) => void replaceGranter(id).catch(store.failed('replacing the device key')))
   return {
+    reauthorized,
     handlers: {
       ...rootHandlers({ keysOf, accountOf, accountDeps, renew, replaceGranter, authorization: devices.authorization }),
       ...sync.nodeHandlers(reauthorized),

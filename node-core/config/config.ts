@@ -5,6 +5,7 @@ import { homedir, hostname } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
+import { serverAddress } from '../contract/home-server.ts'
 import { didPattern } from '../contract/ids.ts'
 import { DEFAULT_PORT } from '../contract/loopback-url.ts'
 import { MAX_NAMED_RELAYS, mailRelay, PUBLIC_MAIL_RELAYS } from '../contract/mail.ts'
@@ -14,6 +15,7 @@ import { tunnelSettings } from '../contract/tunnel.ts'
 import { isAddressRange } from '../http/proxies.ts'
 import { type AgentFolders, agentFolders, cliCommand, cliProblem } from './agent-folders.ts'
 import { dataDirectoryOf, type Environment, settingsFile, shortDirectoryOf } from './folders.ts'
+import { homeServerDefaults } from './home-server.ts'
 import { type ImportLocations, importLocations } from './import-locations.ts'
 
 export { dataDirectoryOf, type Environment, settingsFile }
@@ -63,6 +65,9 @@ export const settings = z.strictObject({
   tlsCert: z.string().min(1).optional().describe('TLS certificate file (PEM), reloaded when it changes.'),
   tlsKey: z.string().min(1).optional().describe('TLS private key file (PEM).'),
   localTls: z.boolean().default(false).describe('Serve HTTPS on the local network with the node’s own CA (vivim tls setup).'),
+  homeServer: serverAddress.optional().describe('Makes this node a home server, at this address in your network.'),
+  homeServerBackups: z.string().min(1).optional().describe('The folder for backups that a new home server starts with.'),
+  join: z.string().min(1).max(2000).optional().describe('A pairing link that “vivim serve” uses once, before it starts.'),
   trustedProxies: z
     .array(z.string().refine(isAddressRange))
     .default([])
@@ -198,6 +203,9 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   tlsCert: 'the name of a file',
   tlsKey: 'the name of a file',
   localTls: 'true or false',
+  homeServer: 'a private address or a .local name with a port, like 192.168.1.10:4747',
+  homeServerBackups: 'the name of a folder',
+  join: 'a pairing link',
   trustedProxies: 'addresses or ranges, like 10.0.0.1 or 10.0.0.0/8',
   metricsToken: 'a token of at least 16 characters',
   uploadLimit: 'a whole number of bytes from 1',
@@ -356,7 +364,10 @@ export function readConfig(
     if (fault)
       throw new VivimError('bad-request', Object.hasOwn(wished, key) ? fault : `In ${settingsFile(dataDirectory)}: ${fault}`)
   }
-  const parsed = settings.parse({ ...kept, ...wished })
+  const chosen = { ...kept, ...wished }
+  const parsed = settings.parse({ ...homeServerDefaults(chosen['homeServer'], dataDirectory), ...chosen })
+  if (parsed.databaseUrl !== undefined && (parsed.homeServer ?? parsed.join) !== undefined)
+    throw new VivimError('bad-request', 'homeServer and join are for a single node, not for a cluster.')
   if ((parsed.tlsCert === undefined) !== (parsed.tlsKey === undefined))
     throw new VivimError('bad-request', 'A certificate needs its key: give both tlsCert and tlsKey, or neither.')
   if (parsed.s3Url !== undefined && parsed.s3Credentials === undefined)

@@ -131,6 +131,16 @@ const kinds = {
     action: 'Run “vivim delivery” to see who has not answered.',
     screen: '/settings/status',
   },
+  'server-unauthorized': {
+    text: 'Friends refuse your home server “{subject}”, because the computer that added it is revoked.',
+    action: 'Run “vivim device authorize-server NAME” on your computer.',
+    screen: '/settings/devices',
+  },
+  'server-problem': {
+    text: 'Your home server “{subject}” reports a problem.',
+    action: 'Run “vivim device servers”.',
+    screen: '/settings/devices',
+  },
   'not-synced': {
     text: 'Your computer “{subject}” has not synced for over two weeks.',
     action: 'Open VIVIM there. If it is gone, revoke it: “vivim device list” shows its id.',

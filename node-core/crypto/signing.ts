@@ -23,6 +23,7 @@ export const signingPurposes = [
   'pickup',
   'share-file',
   'computer-mail',
+  'server-report',
 ] as const
 export type SigningPurpose = (typeof signingPurposes)[number]
 

@@ -1,6 +1,7 @@
 /** Turns errors into problem documents (RFC 9457). Internal details go only to the log. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isVivimError, toProblem, VivimError } from '../contract/errors.ts'
+import { foreignHostPage, wantsPage } from './plain-page.ts'
 import type {} from './request.ts'
 
 /** The subset of a pino logger that the HTTP server uses. */
@@ -47,6 +48,11 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown
   if ((error.status === 429 || error.status === 503) && !reply.hasHeader('retry-after')) reply.header('retry-after', '1')
   // Close the connection instead of draining an unread body.
   if (!request.raw.complete && announcesBody(request)) reply.header('connection', 'close')
+  if (error.code === 'foreign-host' && wantsPage(request)) {
+    const { headers, html } = foreignHostPage(request.headers, request.hostName)
+    reply.code(error.status).headers(headers).send(html)
+    return
+  }
   reply
     .code(error.status)
     .header('content-type', 'application/problem+json')

@@ -1,6 +1,7 @@
 import { lazy, Suspense, useEffect, useSyncExternalStore } from 'react'
 import type { Client } from '../client.ts'
 import { Failed } from '../screens/gate/failed.tsx'
+import { NeedsHttps } from '../screens/gate/needs-https.tsx'
 import { Offline } from '../screens/gate/offline.tsx'
 import { SignedOut } from '../screens/gate/signed-out.tsx'
 import { Starting } from '../screens/gate/starting.tsx'
@@ -85,6 +86,8 @@ function Gate({ session, client }: { session: Session; client: Client }) {
     clearTabPositions()
     drafts.forget()
   }, [left, drafts])
+  // Signing in and pairing make keys, which browsers allow only in a secure context.
+  if (window.isSecureContext === false) return <NeedsHttps />
   // Show the offline cache while the node is slow or unreachable.
   if (state === 'on' && (currentState.state === 'offline' || late)) return <SignedIn client={client} />
   switch (currentState.state) {

@@ -6,8 +6,15 @@ import { useText } from '../app/language/language.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import css from './problem-list.module.css'
 
+interface ProblemListProps {
+  items: readonly ListedProblem[]
+  onLeave?: () => void
+  /** They are another node's, so no screen here solves them. */
+  isRemote?: boolean
+}
+
 /** Each problem with its cause and its one action. What this page has no message for appears in the node's English. */
-export function ProblemList({ items, onLeave }: { items: readonly ListedProblem[]; onLeave?: () => void }) {
+export function ProblemList({ items, onLeave, isRemote }: ProblemListProps) {
   const text = useText()
   const { messages } = useIntl()
   const [here] = useLocation()
@@ -26,7 +33,7 @@ export function ProblemList({ items, onLeave }: { items: readonly ListedProblem[
                 {known(`problems.cause.${cause}`) ?? known(`error.${cause}`) ?? cause}
               </p>
             )}
-            {(onLeave || screen !== here) && (
+            {!isRemote && (onLeave || screen !== here) && (
               <Link href={screen} onClick={() => onLeave?.()}>
                 {known(`problems.${kind}.action`) ?? text('problems.details')}
               </Link>

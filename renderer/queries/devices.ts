@@ -1,8 +1,10 @@
 import { useMutation } from '@tanstack/react-query'
 import { devices } from '../../node-core/contract/api/devices.ts'
 import { type Pairing, pairings } from '../../node-core/contract/api/pairings.ts'
+import { type HomeServer, servers } from '../../node-core/contract/api/servers.ts'
 import { deltaChat } from '../../node-core/contract/api/social/delta-chat.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
+import type { Did } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { canHaveFullAccess } from '../../node-core/contract/pairing.ts'
 import { useClient } from '../app/client-context.tsx'
@@ -22,12 +24,18 @@ export function useAddedComputers(): Device[] {
 }
 
 export const useRevokeDevice = (keepsChats: boolean) =>
-  useWrite(keepsChats ? deltaChat['delta-chat.revoke-device'] : devices['devices.revoke'], { onSettled: useReload('devices') })
+  useWrite(keepsChats ? deltaChat['delta-chat.revoke-device'] : devices['devices.revoke'], {
+    onSettled: useReload('devices', 'social'),
+  })
 export const useRenameDevice = () => useWrite(devices['devices.rename'], { onSettled: useReload('devices') })
 
-export const usePairings = (enabled = true) => useRead(pairings['pairings.list'], {}, { enabled, watch: true })
+export const useHomeServers = (watch = false): readonly HomeServer[] => useItems(servers['servers.list'], { watch }).data ?? []
 
-export function useChangePairing() {
+/** `via` names a home server that pairs instead of this node. */
+export const usePairings = (enabled = true, via?: Did) =>
+  useRead(pairings['pairings.list'], via ? { via } : {}, { enabled, watch: true })
+
+export function useChangePairing(via: Did | undefined) {
   const { call } = useClient()
   const onSettled = useReload('pairings')
   const reloadDevices = useReload('devices')
@@ -35,7 +43,7 @@ export function useChangePairing() {
   const confirm = useMutation({
     mutationFn: async ({ pairing: { pairing, device }, full }: { pairing: Pairing; full: boolean }) => {
       if (!device) throw new TypeError('nothing has claimed this pairing')
-      return (await call(pairings['pairings.confirm'], { pairing, fingerprint: device.fingerprint, full })).device
+      return (await call(pairings['pairings.confirm'], { pairing, fingerprint: device.fingerprint, full, via })).device
     },
     onSettled: () => {
       void reloadDevices()
@@ -45,7 +53,7 @@ export function useChangePairing() {
   const cancel = useMutation({
     mutationFn: async (pairing: string) => {
       try {
-        await call(pairings['pairings.cancel'], { pairing })
+        await call(pairings['pairings.cancel'], { pairing, via })
       } catch (error) {
         // Ignore a pairing that has already ended.
         if (!isVivimError(error, 'not-found')) throw error

@@ -77,7 +77,9 @@ function builtFrom(folder) {
 
 /** A hash of every file that the build reads. */
 function sourcesHash() {
-  const hash = createHash('sha256').update(`${process.platform}-${process.arch}-${process.env['VIVIM_SITE_URL'] ?? ''}`)
+  const hash = createHash('sha256').update(
+    `${process.platform}-${process.arch}-${process.env['VIVIM_SITE_URL'] ?? ''}${process.env['VIVIM_IMAGE'] ?? ''}`,
+  )
   for (const path of [...sources, ...tools].flatMap(filesOf)) hash.update(`\0${path}\0`).update(readFileSync(join(root, path)))
   return hash.digest('hex')
 }

@@ -99,6 +99,7 @@ const onnxRuntimeFiles = {
 
 const define = {
   VIVIM_SITE_URL: JSON.stringify(siteUrlOf(process.env) ?? ''),
+  VIVIM_IMAGE: JSON.stringify(process.env['VIVIM_IMAGE'] ?? ''),
   VIVIM_BUILT_ON: JSON.stringify(
     new Date(Number(process.env['SOURCE_DATE_EPOCH']) * 1000 || Date.now()).toISOString().slice(0, 10),
   ),

@@ -25,16 +25,17 @@ export interface PairingDeps {
 }
 
 export function pairingHandlers({ pairings, instance, authorize, reached, computerLink }: PairingDeps): Handlers<typeof methods> {
-  const itemOf = async ({ id, account, expires, secret, code, claim }: OpenPairing): Promise<Pairing> => ({
+  const itemOf = async ({ id, account, expires, secret, code, claim, homeServer }: OpenPairing): Promise<Pairing> => ({
     pairing: id,
     expiresAt: expires,
     link: secret === undefined ? null : `/#pair=${secret}`,
     computerLink: secret === undefined ? null : await computerLink(account, secret, expires),
     code: code ?? null,
     device: claim ? { did: claim.device, name: claim.name, kind: claim.kind, fingerprint: claim.fingerprint } : null,
+    ...(homeServer && { homeServer }),
   })
   return {
-    'pairings.create': async (_, { account }) => itemOf(pairings.create(account)),
+    'pairings.create': async ({ homeServer }, { account }) => itemOf(pairings.create(account, homeServer)),
     'pairings.list': async (_, { account }) => ({
       items: await Promise.all(pairings.list(account).map(itemOf)),
       ...reached(),

@@ -1,11 +1,11 @@
 /**
- * Pending pairings. Kept in memory, so a restart cancels them.
+ * Pending pairings. Kept in memory, so a restart cancels them. Only a home server's pairing is stored, through `onChange`.
  * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
  * fingerprint the user saw. A code stops working after too many wrong guesses.
  */
 
 import { encode } from '@ipld/dag-cbor'
-import { MINUTE } from '../../contract/durations.ts'
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -37,14 +37,17 @@ export interface OpenPairing {
   /** Undefined once claimed or after too many wrong guesses. */
   readonly code: string | undefined
   readonly claim: (Claim & { readonly fingerprint: string }) | undefined
+  readonly homeServer?: string
 }
 type Outcome = { readonly state: 'waiting' | 'refused' } | { readonly state: 'confirmed'; readonly grant: string }
 
-interface Entry {
+export interface Entry {
   readonly id: string
   readonly account: Did
   readonly secret: string
   readonly code: string
+  /** The address of the home server that it is for. */
+  readonly homeServer?: string
   expires: number
   misses: number
   claimed: { readonly claim: Claim; readonly secret: string; readonly ticket: string } | undefined
@@ -66,10 +69,20 @@ export interface PairingsDeps {
   isRevoked(account: Did, device: Did): boolean
   /** Whether a grant is void. If so, the device must pair with a new key. */
   isVoid(account: Did, grant: Grant): boolean
+  /** False if this node may not add devices, and does not know this one. */
+  canApprove?(account: Did, device: Did): boolean
 }
 
-export function createPairings({ clock, random, isForked, isRevoked, isVoid }: PairingsDeps) {
+export function createPairings({ clock, random, isForked, isRevoked, isVoid, canApprove }: PairingsDeps) {
   let entries: Entry[] = []
+  const listeners: ((account: Did, entry: Entry | undefined) => void)[] = []
+  function changed({ account, homeServer }: Entry): void {
+    const entry = entries.find((one) => one.account === account && one.homeServer)
+    if (homeServer) for (const listener of listeners) listener(account, entry)
+  }
+  function prolong(entry: Entry): void {
+    entry.expires = Math.max(entry.expires, clock.now() + pairingLifetime)
+  }
   const current = (): Entry[] => {
     entries = entries.filter(({ expires }) => expires > clock.now())
     return entries
@@ -80,7 +93,8 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
     if (found.confirming) throw new VivimError('conflict', 'That pairing is being confirmed.')
     return found
   }
-  const shown = ({ id, account, expires, secret, code, misses, claimed }: Entry): OpenPairing => ({
+  const shown = ({ id, account, expires, secret, code, misses, claimed, homeServer }: Entry): OpenPairing => ({
+    ...(homeServer && { homeServer }),
     id,
     account,
     expires,
@@ -107,7 +121,11 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
     current().filter(({ claimed }) => claimed && isSameSecret(claimed.ticket, ticket))[0]
 
   return {
-    create(account: Did): OpenPairing {
+    /** Calls `listener` with the account's pairing for a home server, whenever that has changed. */
+    onChange: (listener: (typeof listeners)[number]): void => void listeners.push(listener),
+    restore: (entry: Entry): void => void entries.push({ ...entry, confirming: false }),
+
+    create(account: Did, homeServer?: string): OpenPairing {
       const entry: Entry = {
         id: toBase32(random(16)),
         account,
@@ -118,10 +136,12 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
         claimed: undefined,
         confirming: false,
         outcome: { state: 'waiting' },
+        ...(homeServer && { homeServer, expires: clock.now() + DAY, misses: MAX_WRONG_CODES }),
       }
-      const mine = current().filter((one) => one.account === account)
-      const surplus = new Set(mine.slice(0, Math.max(0, mine.length - MAX_PAIRINGS + 1)))
+      const mine = current().filter((one) => one.account === account && !one.homeServer === !homeServer)
+      const surplus = new Set(homeServer ? mine : mine.slice(0, Math.max(0, mine.length - MAX_PAIRINGS + 1)))
       entries = [...entries.filter((one) => !surplus.has(one)), entry]
+      changed(entry)
       return shown(entry)
     },
 
@@ -135,7 +155,8 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
     /**
      * Claims a pairing with a 64-byte device signature. Only the same device can repeat the claim.
      * Errors: `event-signature` (not counted as a guess); `device-forked`, or `device-revoked` if `grant` is void (retry
-     * with a new key); `other-account` if `grant` is for another account; otherwise `pairing-invalid`.
+     * with a new key); `other-account` if `grant` is for another account; `event-not-granted` if this node could
+     * never approve it; otherwise `pairing-invalid`.
      */
     claim(
       secret: string,
@@ -149,13 +170,17 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
       const found = meant(secret)
       if (!found || (found.claimed && (found.claimed.secret !== secret || !same(found.claimed.claim, claim))))
         throw new VivimError('pairing-invalid')
+      if (found.homeServer && !canHaveFullAccess(claim.kind)) throw new VivimError('pairing-invalid')
       if (grant && grant.account !== found.account) throw new VivimError('other-account')
       if (canHaveFullAccess(claim.kind) && isRevoked(found.account, claim.device)) throw new VivimError('device-revoked')
       if (isForked(found.account, claim.device)) throw new VivimError('device-forked')
       if (grant?.device === claim.device && isVoid(found.account, grant)) throw new VivimError('device-revoked')
+      if (canApprove?.(found.account, claim.device) === false)
+        throw new VivimError('event-not-granted', 'That node may not add devices. Pair with the computer that added it.')
       if (!found.claimed) {
         found.claimed = { claim, secret, ticket: Buffer.from(random(32)).toString('base64url') }
-        found.expires = clock.now() + pairingLifetime
+        prolong(found)
+        changed(found)
       }
       return { account: found.account, ticket: found.claimed.ticket, expires: found.expires }
     },
@@ -169,13 +194,14 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
     /** Keeps a confirmed pairing from expiring while its device copies the account. */
     extend(account: Did, secret: string): void {
       const found = withSecret(account, secret)
-      if (found?.outcome.state === 'confirmed') found.expires = clock.now() + pairingLifetime
+      if (found?.outcome.state === 'confirmed') prolong(found)
     },
 
-    /** Ends a pairing whose device has stopped waiting, unless the user has decided. */
+    /** Ends a pairing whose device has stopped waiting, unless the user has decided. A home server may only be restarting. */
     withdraw(ticket: string): void {
       const found = withTicket(ticket)
-      if (found?.outcome.state === 'waiting' && !found.confirming) entries = entries.filter((one) => one !== found)
+      if (found?.outcome.state === 'waiting' && !found.confirming && !found.homeServer)
+        entries = entries.filter((one) => one !== found)
     },
 
     /** The state of a ticket's pairing. Error: `pairing-invalid`. */
@@ -205,8 +231,9 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
         const made = await grant(found.claimed.claim)
         found.outcome = { state: 'confirmed', grant: made.grant }
         // Extend the expiry, so the device can still fetch a last-moment confirmation.
-        found.expires = Math.max(found.expires, clock.now() + pairingLifetime)
+        prolong(found)
         if (!entries.includes(found)) entries = [...entries, found]
+        changed(found)
         return made
       } finally {
         found.confirming = false
@@ -218,6 +245,7 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid }: P
       const found = pending(account, id)
       if (found.claimed) found.outcome = { state: 'refused' }
       else entries = entries.filter((one) => one !== found)
+      changed(found)
     },
   }
 }

@@ -11,27 +11,32 @@ import type { Tls } from '../../ports/tls.ts'
  * keys without TLS.
  */
 export function reachableAddresses(
-  config: Pick<Config, 'host' | 'publicUrl'>,
+  config: Pick<Config, 'host' | 'publicUrl' | 'homeServer'> & Partial<Pick<Config, 'names'>>,
   own: string | null,
   tls: Pick<Tls, 'root' | 'names'> | undefined,
   tunnelUrl?: string,
 ): ReachableAddresses {
   if (own === null) return { addresses: [], certificate: null }
-  const { host, publicUrl } = config
+  const { host, publicUrl, homeServer } = config
   const port = new URL(own).port === '' ? '' : `:${new URL(own).port}`
-  const there = listensExternally(host) && tls ? tls.names.filter((name) => isReachable(name, host)) : []
+  // Behind a published port, only the settings know the address that others use.
+  const withPort = (name: string): string =>
+    [homeServer, ...(config.names ?? [])].find((one) => one?.startsWith(`${name}:`)) ?? name + port
+  const isUsed = (name: string): boolean => (homeServer ? withPort(name) === homeServer : isReachable(name, host))
+  const there = listensExternally(host) && tls ? tls.names.filter(isUsed) : []
   const addresses = there.filter(isIPv4)
   const local = there.filter((name) => name.endsWith('.local'))
   const names = there.filter((name) => !isIP(name) && !local.includes(name))
   const known = publicUrl === undefined ? undefined : new URL(publicUrl).hostname
-  const urls = [...names, ...addresses, ...local].filter((name) => name !== known).map((name) => `https://${name}${port}`)
+  const urls = [...names, ...addresses, ...local].filter((name) => name !== known).map((name) => `https://${withPort(name)}`)
   // An ordinary browser cannot open an onion or I2P address, so that comes last.
   const isOrdinary = tunnelUrl?.startsWith('https:')
   const all = [...new Set([publicUrl, isOrdinary ? tunnelUrl : undefined, ...urls, tunnelUrl])].filter((url) => url !== undefined)
   const [first] = [...addresses, ...local]
   return {
     addresses: all.length > 0 ? all : [own],
-    certificate: tls?.root && first !== undefined ? { page: `http://${first}${port}`, fingerprint: tls.root.fingerprint } : null,
+    certificate:
+      tls?.root && first !== undefined ? { page: `http://${withPort(first)}`, fingerprint: tls.root.fingerprint } : null,
   }
 }
 

@@ -12,6 +12,7 @@ import { leafLifetime, permitted } from '../../adapters/x509/policy.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Config } from '../../config/config.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { parseServerAddress } from '../../contract/home-server.ts'
 import type { Did } from '../../contract/ids.ts'
 import { addressList } from '../../http/proxies.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -139,14 +140,15 @@ function certificateNames({ cert }: TlsPair): string[] {
   })
 }
 
-/** This machine's name and addresses, limited by the CA's name constraints. */
-export function machineNames(): string[] {
+/** This machine's name and addresses and the `configured` hosts, limited by the CA's name constraints. */
+export function machineNames(configured: readonly string[] = []): string[] {
   const allowed = addressList(permitted.addresses)
   const addresses = Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])
     .map(({ address }) => address.replace(/%.*$/, ''))
   const local = localName()
-  return [...new Set(['localhost', ...(local ? [local] : []), ...addresses.filter((one) => allowed(one))])]
+  const hosts = configured.map((one) => one.toLowerCase().replace(/:\d+$/, '')).filter((one) => parseServerAddress(one))
+  return [...new Set(['localhost', ...hosts, ...(local ? [local] : []), ...addresses.filter((one) => allowed(one))])]
 }
 
 /** This machine's mDNS name (`name.local`), or undefined if the hostname is not a valid label. */

@@ -1,6 +1,8 @@
 /** Wires up the first computer's side of pairing by mail, and the meeting through which the library follows. */
 import { duplexPair } from 'node:stream'
+import type { Entry } from '../../account/devices/pairings.ts'
 import { asSocket, streamPeer } from '../../adapters/peer-http/streams.ts'
+import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, FeatureHooks, Listeners } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { peerUrlOf } from '../../contract/peer-url.ts'
@@ -58,6 +60,17 @@ export function createPairingByMail(
     }
   }
   const { pairings } = devices
+  /** By node, so that a link does not come along with a backup. */
+  const serverLinks = createCache<Entry>(context, {
+    name: 'pairing.server',
+    time: () => context.clock.now(),
+    limits: () => ({ items: 2, bytes: Infinity }),
+  })
+  const node = context.instance.did
+  const saving = context.scheduler.scope('saving a home server’s link')
+  pairings.onChange((account, entry) =>
+    saving.run(account, () => (entry ? serverLinks.put(account, node, entry) : serverLinks.delete(account, node))),
+  )
   const { linkFor } = createPairingServer(context, {
     delivery,
     mail,
@@ -79,6 +92,11 @@ export function createPairingByMail(
 
   return {
     handlers: devices.pairingHandlers(linkFor),
+    async openAccount({ did }) {
+      const entry = context.config.databaseUrl === undefined && (await serverLinks.get(did, node))
+      if (entry && !pairings.find(did, entry.secret)) pairings.restore(entry)
+    },
+    stop: saving.idle,
     start(given) {
       listeners = given
       for (const { did } of context.accounts()) unfinished.review(did)

@@ -34,6 +34,7 @@ import { pairings } from './pairings.ts'
 import { problems } from './problems.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
+import { servers } from './servers.ts'
 import { activities } from './social/activities.ts'
 import { anonymousPosts } from './social/anonymous-posts.ts'
 import { calls } from './social/calls.ts'
@@ -78,6 +79,7 @@ export const api = {
   ...networkCheck,
   ...mail,
   ...computers,
+  ...servers,
   ...tunnel,
   ...connection,
   ...conversations,

@@ -5,6 +5,7 @@
 
 import { z } from 'zod'
 import { deviceKinds } from '../events.ts'
+import { serverAddress } from '../home-server.ts'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { device } from './devices.ts'
@@ -20,6 +21,7 @@ const fingerprint = z
   .regex(/^\d{4} \d{4} \d{4}$/)
   .describe('The fingerprint of the device’s public keys. It must match on both screens.')
 const kind = z.enum(deviceKinds)
+const via = did.optional().describe('A home server, to pair with it instead of this node.')
 
 const pairing = z
   .object({
@@ -35,6 +37,7 @@ const pairing = z
       .nullable()
       .describe('A code for manual entry. Null once claimed, or after too many wrong attempts (the link still works).'),
     device: z.object({ did, name: z.string(), kind, fingerprint }).nullable().describe('The device awaiting confirmation.'),
+    homeServer: z.string().optional().describe('The address of the home server that it is for.'),
   })
   .meta({ id: 'Pairing' })
 export type Pairing = z.output<typeof pairing>
@@ -46,9 +49,14 @@ export const pairings = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({}),
+    input: z.strictObject({
+      via,
+      homeServer: serverAddress
+        .optional()
+        .describe('HOST:PORT of a new home server. The pairing then lasts a day, has no code, and replaces an earlier one.'),
+    }),
     output: pairing,
-    errors: [],
+    errors: ['not-found', 'peer-unreachable'],
   },
   'pairings.list': {
     http: 'GET /api/v1/pairings',
@@ -56,7 +64,7 @@ export const pairings = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({}),
+    input: z.strictObject({ via }),
     output: z.object({
       items: z.array(pairing),
       addresses: z.array(z.string()).describe('Where other machines reach this node, the best first.'),
@@ -65,7 +73,7 @@ export const pairings = defineMethods({
         .nullable()
         .describe('The download page and SHA-256 of the node’s root certificate; null if it has none.'),
     }),
-    errors: [],
+    errors: ['not-found', 'peer-unreachable'],
   },
   'pairings.confirm': {
     http: 'POST /api/v1/pairings/{pairing}/confirm',
@@ -75,6 +83,7 @@ export const pairings = defineMethods({
     capability: 'admin',
     input: z.strictObject({
       pairing: pairingId,
+      via,
       fingerprint,
       full: z
         .boolean()
@@ -82,7 +91,7 @@ export const pairings = defineMethods({
         .describe('For nodes: also grants `publish` and `grant`, so that it can authorize and revoke devices.'),
     }),
     output: z.object({ device }),
-    errors: ['not-found', 'conflict', 'already-there', 'device-forked', 'event-not-granted', 'event-revoked'],
+    errors: ['not-found', 'conflict', 'already-there', 'device-forked', 'event-not-granted', 'event-revoked', 'peer-unreachable'],
   },
   'pairings.cancel': {
     http: 'DELETE /api/v1/pairings/{pairing}',
@@ -90,9 +99,9 @@ export const pairings = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({ pairing: pairingId }),
+    input: z.strictObject({ pairing: pairingId, via }),
     output: nothing,
-    errors: ['not-found', 'conflict'],
+    errors: ['not-found', 'conflict', 'peer-unreachable'],
   },
   'pairings.claim': {
     http: 'POST /api/v1/pair/claim',
@@ -134,7 +143,7 @@ export const pairings = defineMethods({
       instance: did.describe('This node’s instance DID, used as the audience in signatures.'),
       expiresAt: time,
     }),
-    errors: ['pairing-invalid', 'event-signature', 'device-forked', 'device-revoked', 'other-account'],
+    errors: ['pairing-invalid', 'event-signature', 'device-forked', 'device-revoked', 'other-account', 'event-not-granted'],
   },
   'pairings.progress': {
     http: 'POST /api/v1/pair/progress',

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { pageOf, time } from './fields.ts'
 
-const listedProblem = z
+export const listedProblem = z
   .object({
     kind: z.string().describe('Such as damage, no-backup or import-stopped. Later releases add kinds.'),
     subject: z.string().describe('The folder, computer or other thing that it is about; may be empty.'),

@@ -49,7 +49,7 @@ export function createMainPort(deps: MainPortDeps, wanted: number): MainPort {
     secure.setTimeout(120_000)
     secure.on('upgrade', deps.upgrade)
     secure.on('clientError', refuseMalformed)
-    const setup = newSetupServer({ root: tls.root, secureUrl })
+    const setup = newSetupServer({ root: tls.root, secureUrl, knows: deps.knows })
     tlsServers = [secure, setup]
     return newSharedPort((socket, encrypted) => {
       if (encrypted) return secure

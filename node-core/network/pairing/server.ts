@@ -31,8 +31,8 @@ import {
   splitAnswer,
 } from './wire.ts'
 
-/** Answers in an hour: for a link that the user has approved, for one that is open, and for all others together. */
-const LIMITS = { confirmed: 3000, open: 60, invalid: 20 }
+/** Answers in an hour: for a link that the user has approved, for one that is open, and for all others together. Waiting for approval takes 90. */
+const LIMITS = { confirmed: 3000, open: 120, invalid: 20 }
 const KEPT_ANSWERS = { max: 500, maxSize: (MAX_PIECES + 1) * PIECE_BYTES, ttl: 180_000, ttlAutopurge: true }
 const DECISION_POLL_MS = 100
 

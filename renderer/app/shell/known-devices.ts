@@ -7,13 +7,15 @@ const keySuffix = (did: Did): string => did.slice(-16)
 /** Above any realistic device count. Devices over the limit are reported again, never hidden. */
 const maxKnownDevices = 100
 
-/** Authorized devices missing from `known`, excluding this browser (`own`) and the computer that added this node. */
+/** Authorized devices missing from `known`, excluding the computer that added this node, this browser (`own`) and those before it in the log. */
 export function unknownDevices(devices: readonly Device[], known: string, own: Did | undefined): Device[] {
-  const expected = [own, devices.find(({ current }) => current)?.granter]
-  return devices.filter(
-    ({ did, current, state }) =>
-      !current && !expected.includes(did) && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
-  )
+  const granter = devices.find(({ current }) => current)?.granter
+  return devices
+    .slice(devices.findIndex(({ did, current }) => did === own && !current) + 1)
+    .filter(
+      ({ did, current, state }) =>
+        !current && did !== granter && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
+    )
 }
 
 /** Adds `acknowledged` to `known` and drops devices that are no longer on the account. */

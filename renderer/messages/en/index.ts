@@ -41,6 +41,7 @@ import redaction from './redaction.json' with { type: 'json' }
 import repair from './repair.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
+import server from './server.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
 import social from './social.json' with { type: 'json' }
 import team from './team.json' with { type: 'json' }
@@ -94,6 +95,7 @@ export default {
   ...repair,
   ...restore,
   ...search,
+  ...server,
   ...settings,
   ...social,
   ...team,

@@ -67,7 +67,13 @@ export default function Pair({ session, secret }: { session: Session; secret: st
           ? text(kept.forked ? 'devices.pair.again.forked' : 'devices.pair.again', { name: kept.name })
           : text('devices.pair.new.text')}
       </p>
-      {failed !== undefined && <ErrorNotice error={failed} />}
+      {isVivimError(failed, 'event-not-granted') ? (
+        <Notice kind="danger">
+          <p>{text('server.may-not-pair')}</p>
+        </Notice>
+      ) : (
+        failed !== undefined && <ErrorNotice error={failed} />
+      )}
       {pending === 'none' ? (
         // After a link fails, ask for the code instead.
         <PairingForm

@@ -52,7 +52,7 @@ export function PairingForm(props: {
     const keys = kept && !kept.forked ? kept : await makeDeviceKeys(crypto)
     const encryptTo = encrypted ? await offeredInstance(props.fetch) : undefined
     setBusy(false)
-    if (!keys) return setFault(window.isSecureContext ? 'devices.pair.old' : 'devices.pair.insecure')
+    if (!keys) return setFault('devices.pair.old')
     if (encrypted && !encryptTo) return setFault('connection.encrypt.unsupported')
     setFault(undefined)
     props.ask({

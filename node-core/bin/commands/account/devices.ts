@@ -6,6 +6,7 @@ import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { validators } from '../../cli/values/validators.ts'
+import { offerToAuthorize, serverCommands } from './servers.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
 
@@ -77,17 +78,19 @@ const revoke = command({
       return /^no?$/i.test((await terminal.ask(question, signal)).trim())
     }
     const keepsChats = values['not-lost'] || (hasChats && !values.yes && (await saysNotLost()))
+    let phrase: string | undefined
     try {
       await node.call(keepsChats ? 'delta-chat.revoke-device' : 'devices.revoke', { device: did }, signal)
     } catch (error) {
       const asks = terminal.interactive || values['phrase-file'] !== undefined
       if (!asks || !isVivimError(error, 'keys-missing')) throw error
-      const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
+      phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
       await node.call(keepsChats ? 'delta-chat.revoke-device' : 'account.revoke-device', { device: did, phrase }, signal)
     }
     terminal.report({ did }, 'Revoked. Its sessions have ended; anything it signs from now on is rejected.')
     if (hasChats && !keepsChats)
       terminal.say('Your chats in Delta Chat have ended. “vivim delta-chat” lists who needs a new invite.')
+    await offerToAuthorize({ ...terminal, interactive: terminal.interactive && !values.yes }, node, phrase, signal)
     return 0
   },
 })
@@ -111,4 +114,4 @@ const rename = command({
   },
 })
 
-export const deviceCommands = [list, revoke, rename]
+export const deviceCommands = [list, revoke, rename, ...serverCommands]

@@ -169,42 +169,18 @@ async function confirmAuthority({ terminal, signal }: Context, { authority }: Re
 
 /** Replicates the account into a new data directory. Returns undefined if the directory already has an account. */
 async function join(context: Context, request: Request, generate: boolean) {
-  const { terminal, signal } = context
+  const { terminal } = context
   const config = context.config()
-  const { storeState, refuseLostStore } = await import('../../secrets/lost-store.ts')
-  const { readMarker } = await import('../../secrets/marker.ts')
-  // The marker means that a node has opened this store, so it is complete.
-  const whole = (await storeState(config.dataDirectory)) === 'there' && (await readMarker(config.dataDirectory)) !== undefined
-  if (whole || (await runningNode(config))) return undefined
-  const { joinStore } = await import('../../../app/join.ts')
-  const { migrations } = await import('../../../app/migrations.ts')
-  const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
-  const { createProxies } = await import('../../../adapters/web/proxies.ts')
-  const { createOutbound } = await import('../../../app/network/outbound.ts')
-  await refuseLostStore(config.dataDirectory)
-  const { keychain, remember } = await context.keychain(config, { generate })
+  const { hasAccount, joinAccount } = await import('../../cli/join-account.ts')
+  if ((await hasAccount(config.dataDirectory)) || (await runningNode(config))) return undefined
   const progress = terminal.progress()
   try {
-    const joined = await joinStore(
-      config.dataDirectory,
-      request,
-      {
-        keychain,
-        migrations,
-        proxies: config,
-        mail: { network: createOutbound(config, createProxies(config), () => null).mail, settingsIn: config.dataDirectory },
-        clock,
-        random,
-        device: { name: config.deviceName, kind: config.deviceKind },
-        wait: (milliseconds, ended) => later(milliseconds, undefined, { signal: ended }),
-        agree: (fingerprint) => confirmAuthority(context, request, fingerprint),
-        onFingerprint: (fingerprint) => terminal.say(waiting(fingerprint)),
-        onProgress: (events) => progress.show({ stage: 'Syncing events', done: events, total: null }),
-      },
-      signal,
-    )
-    if (joined) await remember()
-    return joined
+    return await joinAccount(context, config, request, {
+      wishes: { generate },
+      agree: (fingerprint) => confirmAuthority(context, request, fingerprint),
+      onFingerprint: (fingerprint) => terminal.say(waiting(fingerprint)),
+      onProgress: (events) => progress.show({ stage: 'Syncing events', done: events, total: null }),
+    })
   } finally {
     progress.end()
   }

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { encodeQR } from 'qr'
 import type { Pairing } from '../../../contract/api/pairings.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
 import { canHaveFullAccess, hasFinishedPairing, showCode } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
@@ -25,12 +26,13 @@ const onlyKnown =
 export const pairCommand = command({
   name: 'pair',
   summary: 'pairs a phone, a browser or another computer with your account',
+  options: { server: { type: 'boolean', summary: 'pairs the device with your home server instead of this computer' } },
   examples: [
     ['pair', 'shows a QR code and a pairing code, then asks you to approve the device'],
     ['pair --json', 'starts pairing from a script; confirm it in the app'],
   ],
   more: 'The device shows a fingerprint of its keys. Approve it only if the same fingerprint appears here.',
-  async run({ context }) {
+  async run({ values, context }) {
     const { terminal, signal } = context
     const config = context.config()
     await using node = await runningNode(config, context.account)
@@ -39,14 +41,16 @@ export const pairCommand = command({
         'unavailable',
         `No node is running on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`,
       )
+    const via = values.server ? (await node.call('servers.list', {}, signal)).items.find(({ here }) => !here)?.id : undefined
+    if (values.server && !via) throw new VivimError('not-found', 'There is no home server. Add one under Settings → Devices.')
     await waitForMailboxes(node, signal)
-    const opened = await node.call('pairings.create', {}, signal)
-    const { addresses, certificate } = await node.call('pairings.list', {}, signal)
+    const opened = await node.call('pairings.create', { via }, signal)
+    const { addresses, certificate } = await node.call('pairings.list', { via }, signal)
     const { computerLink } = opened
     const [address = ''] = addresses
     const link = `${address}${opened.link ?? ''}`
     const { peerUrl } = await node.call('network.status', {}, signal)
-    const peerLink = peerUrl && peerUrl + link.slice(link.indexOf('#'))
+    const peerLink = !via && peerUrl && peerUrl + link.slice(link.indexOf('#'))
     if (terminal.json) {
       terminal.printJson({
         pairing: opened.pairing,
@@ -60,9 +64,10 @@ export const pairCommand = command({
       return 0
     }
     const { items } = await node.call('devices.list', {}, signal)
-    if (items.some(({ current, capabilities }) => current && !capabilities.includes('grant'))) terminal.say(onlyKnown)
+    const mayAdd = items.some(({ current, capabilities }) => current && capabilities.includes('grant'))
+    if (!mayAdd) terminal.say(onlyKnown)
     const needsCertificate = certificate && new URL(certificate.page).host === URL.parse(address)?.host
-    show(terminal, opened, link, needsCertificate ? certificate.page : address)
+    show({ ...terminal, shown: terminal.shown && mayAdd }, opened, link, needsCertificate ? certificate.page : address)
     if (needsCertificate)
       terminal.say(`A new phone first installs the certificate with this fingerprint: ${certificate.fingerprint}`)
     if (peerLink) terminal.say(`On a computer that can reach this one: vivim device add-node "${peerLink}"`)
@@ -74,13 +79,13 @@ export const pairCommand = command({
     }
     let claimed: Pairing
     try {
-      claimed = await waitForClaim(node, opened.pairing, signal)
+      claimed = await waitForClaim(node, via, opened.pairing, signal)
     } catch (error) {
       // Invalidate the abandoned pairing code.
-      await node.call('pairings.cancel', { pairing: opened.pairing }).catch(() => {})
+      await node.call('pairings.cancel', { pairing: opened.pairing, via }).catch(() => {})
       throw error
     }
-    return await decide(terminal, node, claimed, signal)
+    return await decide(terminal, node, via, claimed, signal)
   },
 })
 
@@ -102,15 +107,15 @@ async function waitForDevice(node: NodeClient, device: { did: string; kind: stri
   const limit = canHaveFullAccess(device.kind) ? waitMs.computer : waitMs.phone
   for (const deadline = AbortSignal.timeout(limit); !deadline.aborted; await pause(pollIntervalMs)) {
     const found = (await node.call('devices.list', {}, signal)).items.find(({ did }) => did === device.did)
-    if (!found || found.state === 'revoked') break
-    if (hasFinishedPairing(found)) return true
+    if (found?.state === 'revoked') break
+    if (found && hasFinishedPairing(found)) return true
   }
   return false
 }
 
-async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): Promise<Pairing> {
+async function waitForClaim(node: NodeClient, via: Did | undefined, id: string, signal: AbortSignal): Promise<Pairing> {
   for (;;) {
-    const { items } = await node.call('pairings.list', {}, signal)
+    const { items } = await node.call('pairings.list', { via }, signal)
     const found = items.find(({ pairing }) => pairing === id)
     if (!found) throw new VivimError('pairing-invalid', 'The pairing expired, or was cancelled or confirmed elsewhere.')
     if (found.device) return found
@@ -120,12 +125,19 @@ async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): 
   }
 }
 
-async function decide(terminal: Terminal, node: NodeClient, { pairing, device }: Pairing, signal: AbortSignal): Promise<0 | 1> {
+async function decide(
+  terminal: Terminal,
+  node: NodeClient,
+  via: Did | undefined,
+  { pairing, device }: Pairing,
+  signal: AbortSignal,
+): Promise<0 | 1> {
   if (!device) throw new VivimError('internal')
   terminal.say(`\n“${oneLine(device.name)}” wants to pair. It must show this fingerprint: ${terminal.bold(device.fingerprint)}`)
+  if (canHaveFullAccess(device.kind)) terminal.say('It gets your whole library, including what is private.')
   const answer = await terminal.ask('Does the fingerprint match? [y/N] ', signal)
   if (!/^y(es)?$/i.test(answer.trim())) {
-    await node.call('pairings.cancel', { pairing }, signal).catch(ignoreErrors('not-found'))
+    await node.call('pairings.cancel', { pairing, via }, signal).catch(ignoreErrors('not-found'))
     terminal.say('Rejected. No device was paired.')
     return 1
   }
@@ -135,7 +147,7 @@ async function decide(terminal: Terminal, node: NodeClient, { pairing, device }:
     terminal.say('so that phones can pair with it. Allow this only if it is as secure as this machine.')
     full = /^y(es)?$/i.test((await terminal.ask('Allow it to authorize devices? [y/N] ', signal)).trim())
   }
-  const { device: made } = await node.call('pairings.confirm', { pairing, fingerprint: device.fingerprint, full }, signal)
+  const { device: made } = await node.call('pairings.confirm', { pairing, fingerprint: device.fingerprint, full, via }, signal)
   const name = `“${oneLine(made.name)}”`
   terminal.say(`Approved. Waiting for ${name} to finish …`)
   const hasFinished = await waitForDevice(node, made, signal)

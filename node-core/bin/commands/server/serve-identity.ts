@@ -13,7 +13,11 @@ export async function takeIdentity(context: Context, file: string, generate: boo
   const { terminal, signal, dataDirectory } = context
   if ((await storeState(dataDirectory)) !== 'new') return
   const { did } = await recoverKeys(context, await readRecoveryPhrase(terminal, file, signal), { generate })
-  if (!terminal.json) terminal.say(`This node is a new device of ${did}. Its library is empty until it syncs.`)
+  if (terminal.json) return
+  terminal.say(`This node is a new device of ${did}. Its library is empty until it syncs.`)
+  terminal.say(
+    'No sync is set up, because the phrase does not say where your other computers are. Run “vivim pair” on one, and “vivim device add-node LINK” here.',
+  )
 }
 
 /**

@@ -2,7 +2,10 @@
 import { once } from 'node:events'
 import { backgrounds } from '../../../adapters/storage-sqlite/holder.ts'
 import { commandOptions } from '../../../app/command-options.ts'
+import { settingExpectations } from '../../../config/config.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { parseServerAddress } from '../../../contract/home-server.ts'
+import { isComputerLink } from '../../../contract/pairing.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import { openInBrowser } from '../../cli/browser.ts'
 import type { Context } from '../../cli/context.ts'
@@ -75,6 +78,18 @@ export const serveCommand = command({
       takes: validators.file,
       summary: 'a recovery phrase, whose account an empty data directory gets',
     },
+    'join': {
+      type: 'string',
+      value: 'LINK',
+      takes: { what: 'a link that starts with vivim://pair/', accepts: isComputerLink },
+      summary: 'first joins the account of the computer that made this link',
+    },
+    'home-server': {
+      type: 'string',
+      value: 'ADDRESS',
+      takes: { what: settingExpectations.homeServer, accepts: (text: string) => parseServerAddress(text) !== undefined },
+      summary: 'runs as your home server, at this address in your network',
+    },
     'generate-passphrase': {
       type: 'boolean',
       summary: 'generates and stores a passphrase if there is no keychain or terminal',
@@ -95,6 +110,8 @@ export const serveCommand = command({
     const overrides = {
       ...networkOverrides(values),
       ...clusterOverrides(values),
+      join: values.join,
+      homeServer: parseServerAddress(values['home-server'] ?? ''),
       host: values.host,
       port: values.port,
       publicUrl: values['public-url'],
@@ -106,11 +123,13 @@ export const serveCommand = command({
     }
     const background = values.service ? 'service' : backgrounds.find((one) => one === values.background)
     const phraseFile = values['phrase-file']
-    if (phraseFile !== undefined) {
-      const { databaseUrl, roles } = context.config(overrides)
+    if (phraseFile !== undefined || values.join !== undefined) {
+      const { databaseUrl, roles, join } = context.config(overrides)
+      const option = phraseFile === undefined ? '--join' : '--phrase-file'
       if (background || databaseUrl !== undefined || roles.includes('edge') || !roles.includes('pds'))
-        throw new VivimError('bad-request', '--phrase-file is for a single node with an account, in the foreground.')
-      await (await import('./serve-identity.ts')).takeIdentity(context, phraseFile, values['generate-passphrase'])
+        throw new VivimError('bad-request', `${option} is for a single node with an account, in the foreground.`)
+      if (phraseFile !== undefined && join === undefined)
+        await (await import('./serve-identity.ts')).takeIdentity(context, phraseFile, values['generate-passphrase'])
     }
     if (values.service && values.detach) {
       const args = process.argv.slice(1).filter((word) => word !== '--detach')
@@ -122,13 +141,19 @@ export const serveCommand = command({
     const config = context.config(overrides)
     if (config.roles.includes('edge')) return await serveEdge(context, config)
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
-    const running = await foregroundNode(config, context.account)
+    const isHomeServer = config.homeServer !== undefined
+    // A home server explains an unreadable data directory on its page.
+    const running = await foregroundNode(config, context.account).catch((error: unknown) => {
+      if (!isHomeServer) throw error
+    })
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
     const { terminal } = context
     if (config.allowLoopbackPeers)
       terminal.say(
         'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
       )
+    if (isHomeServer || config.join !== undefined)
+      await (await import('./serve-join.ts')).joinBeforeServing(context, config, isHomeServer || values['generate-passphrase'])
     const { unsent } = await runNode(context, {
       port: 'exact',
       network: 'all',

@@ -5,7 +5,7 @@ import { command } from '../../cli/arguments.ts'
 import type { Terminal } from '../../cli/terminal.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { runningNode } from '../../client/connect.ts'
-import { closeToNetwork, openToNetwork, refuseCustomCertificate } from '../../lan-access.ts'
+import { closeToNetwork, openToNetwork, refuseCustomCertificate, refuseOverriddenSettings } from '../../lan-access.ts'
 
 const setup = command({
   name: 'tls setup',
@@ -18,6 +18,7 @@ const setup = command({
   async run({ values, context }) {
     const { terminal, signal } = context
     refuseCustomCertificate(context.config())
+    refuseOverriddenSettings(context.place.environment, context.config())
     if (!values.yes) {
       if (!terminal.interactive) throw new VivimError('bad-request', 'Use --yes to confirm without a terminal.')
       terminal.say('Your node will listen on all network interfaces and require TLS from other machines.')

@@ -27,7 +27,7 @@ export function ComputerLink({ pairing, addresses }: { pairing: Pairing; address
   return (
     <>
       <NeedsProfile>
-        <Connect />
+        <ConnectFirst />
       </NeedsProfile>
       {direct && (
         <Fold title={text('nodes.computer.direct')}>
@@ -53,7 +53,7 @@ function Steps({ link, expiresAt }: { link: string; expiresAt: number }) {
   )
 }
 
-function Connect() {
+export function ConnectFirst() {
   const text = useText()
   const mailboxes = useMailStatus()
   const status = useNetworkStatus().data

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
 import { useCapability, useSession } from '../../../app/session/session-context.tsx'
@@ -16,15 +17,26 @@ import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
 import { WasItLost } from '../../../components/social/delta-chat/notices.tsx'
-import { type Device, type Pairing, useDevices, usePairings, useRenameDevice, useRevokeDevice } from '../../../queries/devices.ts'
+import { useRead } from '../../../queries/api.ts'
+import {
+  type Device,
+  useDevices,
+  useHomeServers,
+  usePairings,
+  useRenameDevice,
+  useRevokeDevice,
+} from '../../../queries/devices.ts'
+import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { ConnectionSettings } from '../../pair/connection-settings.tsx'
 import { OfflineSection } from '../data/offline.tsx'
 import { ComputerSection } from '../desktop/computer.tsx'
+import { AskServerAddress } from './add-server.tsx'
 import { CannotPair } from './cannot-pair.tsx'
 import { DeltaChatPhones, PairDeltaChat } from './delta-chat-phones.tsx'
 import { LanAccess } from './lan-access.tsx'
 import { OtherNodesPart } from './other-nodes.tsx'
-import { PairDevice } from './pair-device.tsx'
+import { PairDevice, type PairingPlan } from './pair-device.tsx'
+import { ServerState } from './server-state.tsx'
 import { SessionsSection } from './sessions.tsx'
 
 /** Pairing, renaming and revoking devices. */
@@ -32,6 +44,8 @@ export function DevicesSection() {
   const text = useText()
   const session = useSession()
   const { data, error, refetch } = useDevices(true)
+  // Keeps the times in the servers' entries current.
+  useHomeServers(true)
   const may = useCapability('admin')
   return (
     <Page title={text('settings.devices')}>
@@ -41,7 +55,12 @@ export function DevicesSection() {
         {data ? (
           <Entries>
             {data.map((device) => (
-              <DeviceEntry key={device.did} device={device} own={device.current || device.did === session?.device} may={may} />
+              <DeviceEntry
+                key={device.did}
+                device={device}
+                own={session?.device ? device.did === session.device : device.current}
+                may={may}
+              />
             ))}
             <DeltaChatPhones may={may} />
           </Entries>
@@ -72,15 +91,24 @@ function AddDevice() {
   const { data } = usePairings()
   const { data: devices } = useDevices()
   const [{ devicesKnown }, change] = usePreference()
-  const [shown, setShown] = useState<'new' | Pairing>()
-  const [forComputer, setForComputer] = useState(false)
+  const [shown, setShown] = useState<PairingPlan>()
+  const [asksAddress, setAsksAddress] = useState(false)
+  const servers = useHomeServers()
+  const isHosted = useIsHostedUser()
+  const home = useRead(delivery['delivery.status'], {}, { enabled: servers.length > 0 }).data?.home
   const [usesDeltaChat, setUsesDeltaChat] = useState(false)
   const waiting = data?.items.filter(({ device }) => device !== null) ?? []
   // Reuse an open pairing, since its code may be displayed elsewhere.
-  const open = data?.items.find(({ link }) => link !== null)
-  function begin(isComputer: boolean): void {
-    setForComputer(isComputer)
-    setShown(open ?? 'new')
+  const open = data?.items.find(({ link, homeServer }) => link !== null && !homeServer)
+  const openForServer = data?.items.find(({ link, homeServer }) => link !== null && homeServer)
+  function begin(forComputer: boolean): void {
+    // Only the home node can make a link for a computer.
+    const via = servers.find(({ id, here }) => !here && (!forComputer || id === home?.device))
+    setShown({ forComputer, via, pending: via ? undefined : open })
+  }
+  function addServer(homeServer: string): void {
+    setAsksAddress(false)
+    setShown({ homeServer, pending: openForServer?.homeServer === homeServer ? openForServer : undefined })
   }
   return (
     <>
@@ -88,7 +116,7 @@ function AddDevice() {
         waiting.map((pairing) => (
           <Notice key={pairing.pairing} kind="warning">
             <p>{text('devices.waiting', { name: pairing.device?.name ?? '' })}</p>
-            <Button kind="quiet" onClick={() => setShown(pairing)}>
+            <Button kind="quiet" onClick={() => setShown({ pending: pairing, homeServer: pairing.homeServer })}>
               {text('devices.waiting.look')}
             </Button>
           </Notice>
@@ -98,11 +126,17 @@ function AddDevice() {
           {text('devices.add')}
         </Button>
         <Button onClick={() => begin(true)}>{text('nodes.computer.add')}</Button>
+        {servers.length === 0 && !isHosted && <Button onClick={() => setAsksAddress(true)}>{text('server.add')}</Button>}
       </Actions>
+      {asksAddress && (
+        <AskServerAddress known={openForServer?.homeServer ?? ''} next={addServer} close={() => setAsksAddress(false)} />
+      )}
       {shown !== undefined && (
         <PairDevice
-          pending={shown === 'new' ? undefined : shown}
-          forComputer={forComputer}
+          key={shown.via?.id}
+          plan={shown}
+          change={setShown}
+          toComputer={() => begin(true)}
           paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
           toDeltaChat={() => setUsesDeltaChat(true)}
           close={() => setShown(undefined)}
@@ -120,6 +154,9 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
   const [isLost, setIsLost] = useState(true)
   const revoke = useRevokeDevice(!isLost)
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
+  const server = useHomeServers().find(({ id }) => id === did)
+  // Every node without the desktop app has the kind `server`, also on a laptop.
+  const shownKind = server ? 'server' : kind === 'server' ? 'desktop' : kind
   const close = () => setAsking(undefined)
   return (
     <Entry
@@ -145,7 +182,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
       }
     >
       <EntryFact>
-        {text(`devices.kind.${kind}`)}
+        {text(`devices.kind.${shownKind}`)}
         {capabilities.includes('grant') && ` · ${text('devices.full')}`}
         {' · '}
         {text('devices.since', { day: intl.formatDate(granted, { dateStyle: 'medium' }) })}
@@ -160,6 +197,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
       <EntryFact>
         {text('devices.number')} <bdi dir="ltr">{fingerprint}</bdi>
       </EntryFact>
+      {server && <ServerState server={server} may={may} />}
       {state === 'forked' && <EntryFact>{text('devices.forked.text')}</EntryFact>}
       {revoke.error && <ErrorNotice error={revoke.error} />}
       {asking === 'rename' && <Rename device={device} close={close} />}
@@ -173,6 +211,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
           close={close}
         >
           <p>{text('devices.revoke.text')}</p>
+          {server && <p>{text('server.revoke')}</p>}
           <WasItLost isLost={isLost} change={setIsLost} />
         </Confirm>
       )}

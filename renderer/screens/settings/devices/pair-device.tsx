@@ -1,40 +1,51 @@
 import { useEffect, useState } from 'react'
+import type { HomeServer } from '../../../../node-core/contract/api/servers.ts'
 import { canHaveFullAccess, hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { Loading } from '../../../components/loading.tsx'
-import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { type Device, type Pairing, useChangePairing, useDevices, usePairings } from '../../../queries/devices.ts'
 import { useChangeNetwork } from '../../../queries/network.ts'
 import { Choice } from '../choice.tsx'
+import { ServerPage, ServerSetup } from './add-server.tsx'
 import { ComputerLink } from './computer-link.tsx'
 import css from './pair-device.module.css'
 import { PairingOptions } from './pairing-options.tsx'
+import { ServerError } from './server-state.tsx'
 import { StayAvailable } from './stay-available.tsx'
 
-/**
- * The pairing dialog: shows the link and code, then asks to confirm the device. `pending` resumes an open pairing. `paired`
- * receives the new device.
- */
+export interface PairingPlan {
+  /** An open pairing to resume. */
+  pending?: Pairing | undefined
+  forComputer?: boolean | undefined
+  /** The address of the home server to add. */
+  homeServer?: string | undefined
+  /** The home server that pairs instead of this node. */
+  via?: HomeServer | undefined
+}
+
+/** The pairing dialog: shows the link and code, then asks to confirm the device. `paired` receives the new device. */
 export function PairDevice(props: {
-  pending: Pairing | undefined
-  forComputer: boolean
+  plan: PairingPlan
+  change: (plan: PairingPlan) => void
+  toComputer: () => void
   paired: (device: Device) => void
   toDeltaChat: () => void
   close: () => void
 }) {
   const text = useText()
-  const { create, confirm, cancel } = useChangePairing()
-  const [forComputer, setForComputer] = useState(props.forComputer)
-  const [id, setId] = useState(props.pending?.pairing)
-  const { data, error } = usePairings(id !== undefined)
+  const { pending, forComputer, homeServer, via: server } = props.plan
+  const via = server?.id
+  const { create, confirm, cancel } = useChangePairing(via)
+  const [id, setId] = useState(pending?.pairing)
+  const { data, error } = usePairings(id !== undefined, via)
   const [first] = useState(() => create.mutate)
   useEffect(() => {
-    if (id === undefined) first({}, { onSuccess: ({ pairing }) => setId(pairing) })
-  }, [id, first])
+    if (id === undefined) first({ via, homeServer }, { onSuccess: ({ pairing }) => setId(pairing) })
+  }, [id, first, via, homeServer])
 
   function startAgain(): void {
     setSeen(false)
@@ -52,18 +63,18 @@ export function PairDevice(props: {
 
   const pairing = data?.items.find(({ pairing }) => pairing === id)
   // The list may predate the pairing. It has ended only if it appeared and then vanished.
-  const [seen, setSeen] = useState(props.pending !== undefined)
+  const [seen, setSeen] = useState(pending !== undefined)
   if (pairing && !seen) setSeen(true)
   const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
   const close = () => {
-    // Cancel only unclaimed pairings, so closing never rejects a waiting device.
-    if (pairing && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
+    // Devices lists a device that waits here, so closing need not reject it. A new server may take hours to start.
+    if (pairing && (via || !pairing.device) && !homeServer && !confirm.isSuccess) cancel.mutate(pairing.pairing)
     props.close()
   }
   const refuse = () => {
     if (pairing) cancel.mutate(pairing.pairing, { onSuccess: props.close })
   }
-  const [full, setFull] = useState<Full>('no')
+  const [full, setFull] = useState<Full>(homeServer ? 'yes' : 'no')
   const agree = () => {
     if (pairing) confirm.mutate({ pairing, full: full === 'yes' }, { onSuccess: props.paired })
   }
@@ -73,20 +84,31 @@ export function PairDevice(props: {
     (device) => device.did === confirm.data?.did && hasFinishedPairing(device),
   )
   const outcome = hasConnected ? 'paired' : 'approved'
-  const title = forComputer ? 'nodes.computer.add' : 'devices.add.title'
+  const title = homeServer ? 'server.add' : forComputer ? 'nodes.computer.add' : 'devices.add.title'
   const isComputer = confirm.data !== undefined && canHaveFullAccess(confirm.data.kind)
   const waits = pairing?.device && !confirm.isSuccess
   return (
     <Modal title={text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : title)} close={close}>
+      {server && !waits && !confirm.isSuccess && (
+        <p>
+          {text('server.via', { name: server.name })}{' '}
+          <Button kind="quiet" onClick={() => props.change({ forComputer })}>
+            {text('server.via.not')}
+          </Button>
+        </p>
+      )}
       {confirm.data ? (
         <>
           <p role="status">
             {text(isComputer ? `nodes.computer.${outcome}` : `devices.${outcome}.text`, { name: confirm.data.name })}
           </p>
-          {confirm.data.kind === 'phone' && <StayAvailable />}
+          {confirm.data.kind === 'phone' && !via && <StayAvailable />}
+          {homeServer && hasConnected && <p>{text('server.paired')}</p>}
         </>
       ) : pairing?.device ? (
-        <Claim device={pairing.device} full={full} setFull={setFull} />
+        <Claim device={pairing.device} full={full} setFull={setFull} homeServer={homeServer} />
+      ) : pairing && homeServer ? (
+        <ServerSetup pairing={pairing} address={homeServer} />
       ) : pairing?.link && forComputer ? (
         <ComputerLink pairing={pairing} addresses={data?.addresses ?? []} />
       ) : pairing?.link ? (
@@ -100,6 +122,7 @@ export function PairDevice(props: {
             close()
             props.toDeltaChat()
           }}
+          isRemote={via !== undefined}
           opening={network.isPending}
           opened={network.isSuccess && (network.data || !isDesktop)}
         />
@@ -108,10 +131,15 @@ export function PairDevice(props: {
       ) : create.error ? null : (
         <Loading />
       )}
-      {fault && <ErrorNotice error={fault} />}
+      {fault && <ServerError error={fault} />}
       <div className={dialog.actions}>
-        {pairing?.link && !forComputer && (
-          <Button kind="quiet" onClick={() => setForComputer(true)}>
+        {pairing?.computerLink && homeServer && (
+          <Button kind="quiet" onClick={refuse}>
+            {text('server.cancel')}
+          </Button>
+        )}
+        {pairing?.link && !forComputer && !homeServer && (
+          <Button kind="quiet" onClick={props.toComputer}>
             {text('nodes.computer.instead')}
           </Button>
         )}
@@ -130,7 +158,9 @@ export function PairDevice(props: {
             </Button>
           </>
         ) : (
-          <Button onClick={close}>{text(confirm.isSuccess ? 'app.done' : over ? 'app.close' : 'app.cancel')}</Button>
+          <Button onClick={close}>
+            {text(confirm.isSuccess ? 'app.done' : over || homeServer ? 'app.close' : 'app.cancel')}
+          </Button>
         )}
       </div>
     </Modal>
@@ -141,8 +171,13 @@ export function PairDevice(props: {
 type Full = 'no' | 'yes'
 
 /** The claiming device's self-reported name and its fingerprint. */
-function Claim(props: { device: NonNullable<Pairing['device']>; full: Full; setFull: (full: Full) => void }) {
-  const { device, full, setFull } = props
+function Claim(props: {
+  device: NonNullable<Pairing['device']>
+  full: Full
+  setFull: (full: Full) => void
+  homeServer: string | undefined
+}) {
+  const { device, full, setFull, homeServer } = props
   const text = useText()
   return (
     <div className={css.claim}>
@@ -150,10 +185,18 @@ function Claim(props: { device: NonNullable<Pairing['device']>; full: Full; setF
         {text('devices.confirm.who')} <bdi>{device.name}</bdi>
       </p>
       <p>{text('devices.confirm.compare')}</p>
+      {homeServer && (
+        <p>
+          {text('server.page')} <ServerPage address={homeServer} />
+        </p>
+      )}
       <output className={css.number} dir="ltr">
         {device.fingerprint}
       </output>
-      {canHaveFullAccess(device.kind) ? (
+      {canHaveFullAccess(device.kind) && <p>{text('server.whole-library')}</p>}
+      {homeServer ? (
+        <p className={css.soft}>{text('server.may')}</p>
+      ) : canHaveFullAccess(device.kind) ? (
         <Choice
           name={text('devices.confirm.full')}
           value={full}

@@ -29,13 +29,15 @@ export function PairingOptions(props: {
   opening: boolean
   /** Whether LAN access has just been turned on. */
   opened: boolean
+  /** The addresses are a home server's, so this node's own do not help. */
+  isRemote: boolean
 }) {
   const { pairing, link, addresses, certificate, openNetwork, opening, opened } = props
   const web = useWebAddressDialog('phone')
   const trouble = useConnection()?.trouble
   const text = useText()
   const intl = useIntl()
-  const inBrowser = useSession() !== undefined
+  const inBrowser = useSession() !== undefined && !props.isRemote
   const offered = [...new Set([...(inBrowser && !isLoopbackUrl(location.origin) ? [location.origin] : []), ...addresses])]
   const [chosen, setChosen] = useState<string>()
   const address = chosen ?? offered[0] ?? location.origin
@@ -63,7 +65,7 @@ export function PairingOptions(props: {
           <p className={css.soft}>{text('delta.pair.more')}</p>
         </fieldset>
       )}
-      {isPublic(address) && trouble === 'address-down' && (
+      {isPublic(address) && !props.isRemote && trouble === 'address-down' && (
         <Notice kind="warning">
           <p>{text('address.down')}</p>
           {web.button(text('address.check'))}
@@ -114,7 +116,7 @@ export function PairingOptions(props: {
         />
       )}
       <p className={css.soft}>{text('devices.add.left', { time })}</p>
-      {scans && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
+      {scans && !props.isRemote && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
       {scans && (
         <div>
           <Button kind="quiet" onClick={props.toDeltaChat}>

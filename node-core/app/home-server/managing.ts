@@ -1,0 +1,158 @@
+/**
+ * The side of the user's other computers: they sync with each home server, show its state, and pair devices through it.
+ * Invariant: only the operator's account has servers, so a hosted user's records cannot make this node dial a private address.
+ */
+import { z } from 'zod'
+import type { ApiCall } from '../../assistants/host.ts'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { did } from '../../contract/api/fields.ts'
+import { pairings } from '../../contract/api/pairings.ts'
+import type { serverPairingMethods, servers } from '../../contract/api/servers.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { UserProblem } from '../../contract/problem-kinds.ts'
+import type { Peers } from '../../ports/peer-transport.ts'
+import { createLock } from '../../util/lock.ts'
+import type { Sync } from '../sync.ts'
+import { ANSWER_MS, createServerClient, nodeAddressOf, type Request, unreachable } from './client.ts'
+import { type ReportedServer, readServers } from './reports.ts'
+
+/** Replaced by the bundler. */
+declare const VIVIM_IMAGE: string | undefined
+const builtImage = typeof VIVIM_IMAGE === 'string' ? VIVIM_IMAGE : ''
+
+const newKey = z.object({ device: did, encryption: z.string() })
+
+type PairingMethods = Pick<typeof pairings, (typeof serverPairingMethods)[number]>
+type Action = Request['action']
+
+interface ManagingDeps {
+  /** The operator's account. */
+  account: Did
+  call: ApiCall
+  sync: Pick<Sync, 'following'>
+  peers: Pick<Peers, 'at'>
+  /** Pairs with this node. */
+  local: Handlers<PairingMethods>
+}
+
+export function createManaging(
+  context: ContextWith<'clock' | 'config' | 'instance' | 'onCommit' | 'problems' | 'records' | 'scheduler' | 'storage'>,
+  { account, call, sync, peers, local }: ManagingDeps,
+): Feature<Omit<typeof servers, 'servers.manage'> & PairingMethods> {
+  const { clock, config, instance, accountOf } = context
+  const { following } = sync
+  const tasks = context.scheduler.scope('connecting to your home server')
+  const exclusive = createLock()
+  /** Each address is added once, so that the user can remove or replace it. */
+  const added = createCache<string>(context, {
+    name: 'servers.followed',
+    time: () => clock.now(),
+    limits: () => ({ items: 30, bytes: Infinity }),
+  })
+  const isCluster = config.databaseUrl !== undefined
+  const serversOf = async (asked: Did) => (asked === account && !isCluster ? await readServers(context, account) : [])
+  const isHere = (server: ReportedServer): boolean => server.device.did === accountOf(account).device
+  const nodeOf = async (server: ReportedServer) =>
+    (await following.list(accountOf(account).id)).find((node) => node.instance === server.instance)
+
+  const follow = (server: ReportedServer) => following.add(accountOf(account), nodeAddressOf(server), { again: true })
+  async function followNew(): Promise<void> {
+    for (const server of await serversOf(account)) {
+      const [key, value] = [`${instance.did} ${server.device.did}`, `${server.address} ${server.authority}`]
+      if (server.instance === instance.did || (await added.get(account, key)) === value) continue
+      await follow(server)
+      await added.put(account, key, value)
+    }
+  }
+
+  async function find(asked: Did, device: Did): Promise<ReportedServer> {
+    const server = (await serversOf(asked)).find((one) => one.device.did === device && !isHere(one))
+    if (!server) throw new VivimError('not-found', 'The account has no such home server.')
+    return server
+  }
+  async function syncWith(server: ReportedServer): Promise<void> {
+    if (!(await nodeOf(server))) await follow(server)
+    const node = await nodeOf(server)
+    const synced = node && following.sync(accountOf(account).id, node.id, AbortSignal.timeout(ANSWER_MS))
+    if ((await synced?.catch(() => undefined))?.trouble !== null) throw unreachable()
+  }
+  const client = createServerClient(peers, clock, tasks.signal)
+  const ask = (server: ReportedServer, action: Action, input: string) => client(accountOf(account), server, { action, input })
+  /** Passes a pairing method on to the server that `via` names. */
+  const routed =
+    <Asked extends { via?: Did | undefined }, Caller extends { account: Did }, Result, Remote>(
+      name: Action,
+      output: z.ZodType<Remote>,
+      here: (input: Asked, caller: Caller) => Promise<Result>,
+    ) =>
+    async (input: Asked, caller: Caller): Promise<Result | Remote> =>
+      input.via
+        ? output.parse(await ask(await find(caller.account, input.via), name, JSON.stringify(input)))
+        : await here(input, caller)
+
+  async function authorize(server: ReportedServer): Promise<{ id: Did; formerRevoked: boolean }> {
+    if (!server.needsAuthorization) throw new VivimError('conflict', 'That server is authorized.')
+    const { did: former, name, grant: before } = server.device
+    await syncWith(server)
+    const keys = newKey.parse(await ask(server, 'new-key', ''))
+    const { grant } = await call('devices.grant', { ...keys, name, kind: 'server', capabilities: before.capabilities })
+    await syncWith(server)
+    await ask(server, 'use-key', grant)
+    // A revocation voids the events that have not arrived here.
+    await syncWith(server)
+    await followNew()
+    // The key was not lost, so the chats in Delta Chat stay.
+    const revoked = await call('delta-chat.revoke-device', { device: former }).catch(ignoreErrors('keys-missing'))
+    return { id: keys.device, formerRevoked: revoked !== undefined }
+  }
+
+  context.problems.derive(async (asked) =>
+    (await serversOf(asked)).flatMap((server): UserProblem[] => {
+      const subject = server.device.name
+      if (server.needsAuthorization) return [{ kind: 'server-unauthorized', subject }]
+      return server.problems.length > 0 && !isHere(server) ? [{ kind: 'server-problem', subject }] : []
+    }),
+  )
+
+  return {
+    handlers: {
+      async 'servers.list'(_, { account: asked, capabilities }) {
+        const items = (await serversOf(asked)).map(async (server) => {
+          const { device, address, version, lastBackup, needsAuthorization } = server
+          const inbound = (await call('devices.list', {})).items.find((one) => one.did === device.did)?.lastSynced
+          return {
+            id: device.did,
+            instance: server.instance,
+            name: device.name,
+            address,
+            here: isHere(server),
+            version,
+            lastSynced: Math.max(inbound ?? 0, (await nodeOf(server))?.lastSynced ?? 0) || null,
+            lastBackup,
+            problems: capabilities.includes('admin') ? server.problems : [],
+            needsAuthorization,
+          }
+        })
+        return { items: await Promise.all(items), next: null, image: builtImage ? `${builtImage}:${config.version}` : null }
+      },
+      'servers.authorize': ({ device }, caller) => exclusive(async () => await authorize(await find(caller.account, device))),
+      'pairings.create': routed('pairings.create', pairings['pairings.create'].output, local['pairings.create']),
+      'pairings.list': routed('pairings.list', pairings['pairings.list'].output, local['pairings.list']),
+      'pairings.confirm': routed('pairings.confirm', pairings['pairings.confirm'].output, local['pairings.confirm']),
+      'pairings.cancel': routed('pairings.cancel', pairings['pairings.cancel'].output, local['pairings.cancel']),
+    },
+    start() {
+      if (isCluster) return
+      const review = (): void => tasks.soon('follow', 500, () => exclusive(followNew))
+      // Reports arrive by sync, whose commits do not list their records.
+      context.onCommit((_, contentOnly, records) => {
+        if (!contentOnly && !records) review()
+      })
+      review()
+    },
+    stop: tasks.stop,
+  }
+}

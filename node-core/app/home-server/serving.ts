@@ -1,0 +1,119 @@
+/** A home server's own side: it takes the home role, makes backups, reports its state, and lets the user's computers manage it. */
+import { type FreshKeys, freshKeys } from '../../account/identity/index.ts'
+import { makeFolder } from '../../adapters/durable-file.ts'
+import type { ApiCall } from '../../assistants/host.ts'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { servers } from '../../contract/api/servers.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { MINUTE } from '../../contract/durations.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { problemKindOf } from '../../contract/problem-kinds.ts'
+import type { LanAccess } from '../network/lan-access.ts'
+import type { Renewal } from '../renewal.ts'
+import { mayManageServers, readServers, writeReport } from './reports.ts'
+
+const SETUP_POLL_MS = 3000
+const MAX_PROBLEMS = 20
+
+interface ServingDeps extends Pick<Renewal, 'reauthorized'> {
+  /** The operator's account. */
+  account: Did
+  call: ApiCall
+  lan: Pick<LanAccess, 'tls'>
+  lacksContent(): Promise<boolean>
+}
+
+export function createServing(
+  context: ContextWith<'clock' | 'config' | 'instance' | 'random' | 'records' | 'scheduler' | 'storage'>,
+  { account, call, lan, lacksContent, reauthorized }: ServingDeps,
+): Feature<Pick<typeof servers, 'servers.manage'>> {
+  const { config, clock, instance } = context
+  const { homeServer: address, homeServerBackups: folder } = config
+  const tasks = context.scheduler.scope('running as a home server')
+  /** Each step runs once for each join link, so that the user's later choices stay. */
+  const finished = createCache<true>(context, {
+    name: 'servers.setup',
+    time: () => clock.now(),
+    limits: () => ({ items: 30, bytes: Infinity }),
+  })
+  let nextKeys: FreshKeys | undefined
+
+  /** A step that must wait returns false. */
+  const steps: Record<string, () => Promise<boolean>> = {
+    async schedule() {
+      const { folder: chosen, every, keep } = await call('backups.schedule', {})
+      if (chosen !== null || folder === undefined) return true
+      await makeFolder(folder).catch(() => {})
+      return !!(await call('backups.set-schedule', { folder, every, keep }).catch(ignoreErrors('bad-request')))
+    },
+    home: async () => !!(await call('computers.prefer', {}).catch(ignoreErrors('conflict', 'not-found', 'profile-needed'))),
+    // A scheduled backup may come before the library has arrived, and the next one only a day later.
+    async backup() {
+      if (await lacksContent()) return false
+      await call('backups.run', {}).catch(ignoreErrors())
+      return true
+    },
+  }
+  async function setUp(): Promise<void> {
+    for (const [name, step] of Object.entries(steps)) {
+      const key = `${instance.did} ${config.join} ${name}`
+      if (await finished.get(account, key)) continue
+      if (await step()) await finished.put(account, key, true).then(report)
+      else tasks.later('setup', SETUP_POLL_MS, setUp)
+    }
+  }
+
+  async function report(): Promise<void> {
+    if (address === undefined) return
+    const root = lan.tls()?.root
+    const { items } = await call('problems.list', {})
+    await writeReport(context, account, {
+      instance: instance.did,
+      address,
+      ...(root && { authority: Buffer.from(root.bytes).toString('base64') }),
+      version: config.version,
+      lastBackup: (await call('backups.schedule', {})).last?.created ?? null,
+      // The laptop has its own list of the problems between devices.
+      problems: items
+        .filter(({ kind }) => problemKindOf(kind)?.screen !== '/settings/devices' && !problemKindOf(kind)?.isPrecaution)
+        .slice(0, MAX_PROBLEMS),
+    }).catch(ignoreErrors('event-revoked'))
+  }
+
+  async function replaceKey(grant?: string): Promise<object> {
+    const { id, device } = context.accountOf(account)
+    if (!(await readServers(context, account)).some((one) => one.device.did === device && one.needsAuthorization))
+      throw new VivimError('conflict', 'This server is authorized.')
+    if (grant === undefined) {
+      nextKeys = freshKeys(context.random)
+      return { device: nextKeys.device, encryption: Buffer.from(nextKeys.encryption).toString('base64url') }
+    }
+    if (!nextKeys) throw new VivimError('conflict', 'The server has restarted. Try again.')
+    await reauthorized(id, { seeds: nextKeys.seeds, grant: Buffer.from(grant, 'base64url'), vouches: false })
+    nextKeys = undefined
+    await report()
+    return {}
+  }
+
+  return {
+    handlers: {
+      async 'servers.manage'({ action, input }, { account: asked, device }) {
+        if (address === undefined || asked !== account) throw new VivimError('not-found', 'This node is not a home server.')
+        if (!device || !(await mayManageServers(context, account, device))) throw new VivimError('forbidden')
+        const result =
+          action === 'new-key' || action === 'use-key'
+            ? await replaceKey(action === 'use-key' ? input : undefined)
+            : await call(action, { ...attempt(() => JSON.parse(input)), via: undefined })
+        return { result: JSON.stringify(result) }
+      },
+    },
+    start() {
+      if (address === undefined) return
+      tasks.run('setup', setUp)
+      tasks.repeat('report', { everyMs: MINUTE }, report)
+    },
+    stop: tasks.stop,
+  }
+}
