@@ -170,7 +170,7 @@ export const features = socialFeatures
       }),
   })
   .add('servers', {
-    hosted: ['servers.list'],
+    hosted: ['servers.list', 'servers.authorize'],
     create: async (context, { store, sync, pairing, peer, proxies, dispatch }) =>
       (await import('./home-server/managing.ts')).createManaging(context, {
         account: store.first.did,

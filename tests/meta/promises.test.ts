@@ -95,6 +95,14 @@ const defences = {
     'node-core/account/devices/pairings: after too many wrong guesses',
   ],
   'A leaked link for a computer': ['tests/network/mail-pairing: gives an unapproved holder of the link no data'],
+  'A leaked Compose file of a home server': [
+    'node-core/account/devices/pairings: stays with the first key',
+    'node-core/account/devices/pairings: lasts a day',
+  ],
+  'A device that misuses a home server': [
+    'tests/security/home-server: only for a device that may add devices',
+    'tests/security/home-server: that another device has altered',
+  ],
   'A stolen computer': [
     'tests/network/two-computers: gives a revoked computer no key to any later mail',
     'tests/network/revoked-computer: refuses a later message that is dated before the revocation',

@@ -192,6 +192,9 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'devices.grant': 'admin',
   'devices.revoke': 'admin',
   'devices.rename': 'admin',
+  'servers.list': 'read',
+  'servers.authorize': 'admin',
+  'servers.manage': 'share',
   'pairings.create': 'admin',
   'pairings.list': 'admin',
   'pairings.confirm': 'admin',
@@ -469,6 +472,7 @@ const values: Record<string, unknown> = {
 const special: Record<string, Record<string, unknown>> = {
   'agents.continue': { program: 'codex' },
   'projects.activity': { until: 0 },
+  'servers.manage': { action: 'pairings.list', input: '{}' },
   'computers.remember': { remembered: false },
   'connection.set-lan-access': { open: false },
   'agents.brief': { folder: '/', session: undefined },

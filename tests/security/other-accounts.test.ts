@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'highl
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group count member earlierPosts stored keepChanges remembered
+  `accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
   above rest recall showSecrets perConversation withoutSecrets
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
@@ -115,6 +115,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'stars.remove': ({ message }) => [{ target: message }],
   'sessions.end': ({ session }) => [{ session }],
   'pairings.confirm': ({ pairing }) => [{ pairing, fingerprint: '1234 5678 9012' }],
+  'servers.authorize': ({ device }) => [{ device }],
   'pairings.cancel': ({ pairing }) => [{ pairing }],
   'devices.revoke': ({ device }) => [{ device }],
   'delta-chat.revoke-device': ({ device }) => [{ device }],

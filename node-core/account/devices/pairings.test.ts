@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { codeOf } from '../../../tests/kit/error-code.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -239,5 +240,49 @@ describe('a device’s verification number', () => {
     expect(fingerprintOf('did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK', 'A'.repeat(43))).toMatchInlineSnapshot(
       `"6473 7048 0217"`,
     )
+  })
+})
+
+describe('a pairing for a home server', () => {
+  function setUpServer() {
+    const world = setUp()
+    const { secret = '', code } = world.pairings.create(alice, 'nas.local:4747')
+    function join(key: KeyObject) {
+      const claim = { ...claimOf(key), kind: 'server' } as const
+      return world.pairings.claim(secret, claim, signFor('pairing', claimBytes(secret, claim), key))
+    }
+    return { ...world, secret, code, join }
+  }
+  const invalid = expect.objectContaining({ code: 'pairing-invalid' })
+
+  it('lasts a day, whatever else is paired', () => {
+    const { pairings, clock, join } = setUpServer()
+    const { ticket } = join(newKey())
+    for (let count = 0; count < 20; count++) pairings.create(alice)
+    clock.advance(DAY - 1)
+    expect(pairings.progress(ticket).state).toBe('waiting')
+    clock.advance(1)
+    expect(() => pairings.progress(ticket)).toThrow(invalid)
+  })
+
+  it('stays with the first key, although that server stops waiting', () => {
+    const { pairings, join } = setUpServer()
+    const key = newKey()
+    const { ticket } = join(key)
+    pairings.withdraw(ticket)
+    expect(() => join(newKey())).toThrow(invalid)
+    expect(join(key).ticket).toBe(ticket)
+  })
+
+  it('takes neither a short code nor a phone', () => {
+    const { claim, secret, code } = setUpServer()
+    expect(code).toBeUndefined()
+    expect(() => claim(secret, newKey())).toThrow(invalid)
+  })
+
+  it('ends with the next one', () => {
+    const { pairings, join } = setUpServer()
+    pairings.create(alice, 'nas.local:4747')
+    expect(() => join(newKey())).toThrow(invalid)
   })
 })

@@ -53,3 +53,7 @@ it('limits the list of already seen devices to 100, and drops devices from the l
   expect(kept.success).toBe(true)
   expect(reported(many, all)).toHaveLength(200)
 })
+
+it('tells a phone only of the devices that were added after it', () => {
+  expect(reported([device(1), device(2, { current: true }), device(3), device(4)], '', didOf(3))).toEqual([didOf(4)])
+})

@@ -20,9 +20,16 @@ export interface Host {
   /** Starts a program that ends with the internet. */
   start(line: readonly string[], env?: NodeJS.ProcessEnv): ChildProcess
 }
+/** A container on a bridge network: it has an address of its own, behind its machine's NAT. */
+export interface BridgedHost extends Host {
+  readonly outerAddress: string
+  /** Forwards TCP ports of the machine, each given as `OUTER:INNER`. */
+  publish(ports: readonly string[]): void
+}
 export interface Home {
   readonly router: Host
   host(): Host
+  bridgedHost(): BridgedHost
   /** Gives the router a new public address and forgets its connections, as after a reconnect. Returns the address. */
   renumber(): string
 }
@@ -97,6 +104,22 @@ export function newInternet(): Internet {
       },
     }
   }
+  function addNat(router: Host & { name: string }, subnet: string, nat: string): void {
+    addSwitch(router.name)
+    ip(router.name, `addr add ${subnet}.1/24 dev switch`)
+    const setup = ['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward && nft "$0"', firewall(nat)]
+    execFileSync('ip', router.place(setup).slice(1))
+  }
+  function newBridgedHost(machine: Host & { name: string }): BridgedHost {
+    addNat(machine, '172.17.0', 'cone')
+    const inner = newHost(machine.name, '172.17.0.2', '172.17.0.1')
+    function publish(ports: readonly string[]): void {
+      const rules = ports.map((pair) => `iifname "eth0" tcp dport ${pair.replace(':', ` dnat to ${inner.address}:`)};`)
+      const table = `table ip published {\n chain ports { type nat hook prerouting priority -100; ${rules.join(' ')} }\n}\n`
+      execFileSync('ip', machine.place(['nft', table]).slice(1))
+    }
+    return { ...inner, outerAddress: machine.address, publish }
+  }
   const backbone = newNamespace()
   addSwitch(backbone)
   const newPublicHost = () => newHost(backbone, `11.0.0.${names.length}`)
@@ -111,14 +134,12 @@ export function newInternet(): Internet {
     home(nat = 'cone') {
       const router = newPublicHost()
       const subnet = `192.168.${names.length}`
-      addSwitch(router.name)
-      ip(router.name, `addr add ${subnet}.1/24 dev switch`)
-      const setup = ['sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward && nft "$0"', firewall(nat)]
-      execFileSync('ip', router.place(setup).slice(1))
+      addNat(router, subnet, nat)
       let moves = 0
       return {
         router,
         host: () => newHost(router.name, `${subnet}.${names.length}`, `${subnet}.1`),
+        bridgedHost: () => newBridgedHost(newHost(router.name, `${subnet}.${names.length}`, `${subnet}.1`)),
         renumber() {
           const address = router.address.replace('11.0.0.', `11.0.${++moves}.`)
           ip(router.name, 'addr flush dev eth0', `addr add ${address}/32 dev eth0`, 'route replace default dev eth0')

@@ -54,7 +54,7 @@ export async function joinBeforeServing(context: Context, config: Config, genera
     }
     try {
       if (await isJoined()) return
-      await useLink(context, config, generate, show)
+      await joinByLink(context, config, generate, show)
       break
     } catch (error) {
       throwIfCancelled(signal)
@@ -75,7 +75,7 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   if (page) await pause(1500 * REFRESH_SECONDS)
 }
 
-async function useLink(context: Context, config: Config, generate: boolean, show: Show): Promise<void> {
+async function joinByLink(context: Context, config: Config, generate: boolean, show: Show): Promise<void> {
   const { join: url, homeServer } = config
   if (url === undefined) throw new VivimError('pairing-invalid')
   const wishes = { generate, unattended: homeServer !== undefined }

@@ -1,0 +1,40 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { composeFile, parseServerAddress } from './home-server.ts'
+
+it.each([
+  ['192.168.1.10', '192.168.1.10:4747'],
+  [' http://NAS.local:8747/ ', 'nas.local:8747'],
+  ['172.31.0.2:1024', '172.31.0.2:1024'],
+])('reads the server address “%s”', (typed, address) => {
+  expect(parseServerAddress(typed)).toBe(address)
+})
+
+it.each([
+  '',
+  'nas',
+  'nas.example',
+  '172.32.0.1',
+  '192.168.1.256',
+  '10.0.0.010',
+  'nas.local:443',
+  'nas.local:65536',
+  'a@nas.local',
+])('refuses the server address “%s”', (typed) => expect(parseServerAddress(typed)).toBeUndefined())
+
+it('returns only addresses that need no quoting in YAML or a shell', () => {
+  const noise = fc.string({ maxLength: 2 })
+  fc.assert(
+    fc.property(noise, fc.constantFrom('nas.local', '10.1.2.3', 'nas.local:8747'), noise, (...parts) => {
+      const address = parseServerAddress(parts.join(''))
+      if (address) expect([address, parseServerAddress(address)]).toEqual([expect.stringMatching(/^[a-z\d.-]+:\d+$/), address])
+    }),
+  )
+})
+
+it('fetches only a published image from a registry', () => {
+  expect(composeFile('nas.local:8747', 'link', null)).toContain('image: vivim\n    pull_policy: never\n')
+  expect(composeFile('nas.local:8747', 'link', 'registry.invalid/vivim:1')).toContain(
+    'image: registry.invalid/vivim:1\n    restart',
+  )
+})
