@@ -171,13 +171,13 @@ export const features = socialFeatures
   })
   .add('servers', {
     hosted: ['servers.list', 'servers.authorize'],
-    create: async (context, { store, sync, pairing, peer, proxies, dispatch }) =>
+    create: async (context, { store, sync, devices, pairing, peer, proxies, dispatch }) =>
       (await import('./home-server/managing.ts')).createManaging(context, {
         account: store.first.did,
         call: (name, input) => internalApi(dispatch(), store.first.did)(name, input),
         sync,
         peers: (await import('./network/peer-sync.ts')).syncPeers(peer.host, proxies),
-        local: pairing.handlers,
+        local: { ...devices.handlers, ...pairing.handlers },
       }),
   })
 

@@ -31,7 +31,12 @@ async function newServer() {
     page: async () => (await fetch(`http://${address}`)).text(),
     async run(joinLink: string): Promise<void> {
       await stop()
-      child = machine.start([...serverCommand(address, joinLink).split(' ').slice(1), '--host', '127.0.0.1', '--allow-loopback-peers'])
+      child = machine.start([
+        ...serverCommand(address, joinLink).split(' ').slice(1),
+        '--host',
+        '127.0.0.1',
+        '--allow-loopback-peers',
+      ])
     },
   }
 }

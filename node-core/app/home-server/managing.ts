@@ -7,11 +7,12 @@ import type { ApiCall } from '../../assistants/host.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
+import type { Api } from '../../contract/api/index.ts'
 import { pairings } from '../../contract/api/pairings.ts'
 import type { serverPairingMethods, servers } from '../../contract/api/servers.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Handlers } from '../../contract/method.ts'
+import { decoded, type Handlers } from '../../contract/method.ts'
 import type { UserProblem } from '../../contract/problem-kinds.ts'
 import type { Peers } from '../../ports/peer-transport.ts'
 import { createLock } from '../../util/lock.ts'
@@ -25,7 +26,7 @@ const builtImage = typeof VIVIM_IMAGE === 'string' ? VIVIM_IMAGE : ''
 
 const newKey = z.object({ device: did, encryption: z.string() })
 
-type PairingMethods = Pick<typeof pairings, (typeof serverPairingMethods)[number]>
+type Extended = Pick<Api, (typeof serverPairingMethods)[number] | 'devices.list'>
 type Action = Request['action']
 
 interface ManagingDeps {
@@ -34,14 +35,14 @@ interface ManagingDeps {
   call: ApiCall
   sync: Pick<Sync, 'following'>
   peers: Pick<Peers, 'at'>
-  /** Pairs with this node. */
-  local: Handlers<PairingMethods>
+  /** The handlers that know only this node. */
+  local: Handlers<Extended>
 }
 
 export function createManaging(
   context: ContextWith<'clock' | 'config' | 'instance' | 'onCommit' | 'problems' | 'records' | 'scheduler' | 'storage'>,
   { account, call, sync, peers, local }: ManagingDeps,
-): Feature<Omit<typeof servers, 'servers.manage'> & PairingMethods> {
+): Feature<Omit<typeof servers, 'servers.manage'> & Extended> {
   const { clock, config, instance, accountOf } = context
   const { following } = sync
   const tasks = context.scheduler.scope('connecting to your home server')
@@ -137,6 +138,13 @@ export function createManaging(
           }
         })
         return { items: await Promise.all(items), next: null, image: builtImage ? `${builtImage}:${config.version}` : null }
+      },
+      async 'devices.list'(input, caller) {
+        const { items } = decoded(await local['devices.list'](input, caller))
+        // A damaged report must not keep the user from revoking a device.
+        const reports = (await serversOf(caller.account).catch(ignoreErrors())) ?? []
+        const seenAt = (device: Did): number[] => reports.map(({ seen }) => seen[device] ?? 0)
+        return { items: items.map((one) => ({ ...one, lastSeen: Math.max(one.lastSeen ?? 0, ...seenAt(one.did)) || null })) }
       },
       'servers.authorize': ({ device }, caller) => exclusive(async () => await authorize(await find(caller.account, device))),
       'pairings.create': routed('pairings.create', pairings['pairings.create'].output, local['pairings.create']),

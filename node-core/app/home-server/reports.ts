@@ -24,6 +24,8 @@ const reportSchema = z.object({
   version: z.string(),
   lastBackup: time.nullable(),
   problems: z.array(listedProblem),
+  /** When each phone last used it, to the hour. A phone that only reads leaves nothing in the log. */
+  seen: z.record(z.string(), time),
 })
 type Report = z.output<typeof reportSchema>
 

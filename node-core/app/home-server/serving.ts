@@ -6,15 +6,18 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { servers } from '../../contract/api/servers.ts'
 import { attempt } from '../../contract/attempt.ts'
-import { MINUTE } from '../../contract/durations.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { canHaveFullAccess } from '../../contract/pairing.ts'
 import { problemKindOf } from '../../contract/problem-kinds.ts'
 import type { LanAccess } from '../network/lan-access.ts'
 import type { Renewal } from '../renewal.ts'
 import { mayManageServers, readServers, writeReport } from './reports.ts'
 
 const SETUP_POLL_MS = 3000
+/** The laptop's dialog waits to hear that an approved phone has signed in. */
+const REPORTS_AFTER_PAIRING_MS = [2000, 5000, 15_000]
 const MAX_PROBLEMS = 20
 
 interface ServingDeps extends Pick<Renewal, 'reauthorized'> {
@@ -69,7 +72,13 @@ export function createServing(
     if (address === undefined) return
     const root = lan.tls()?.root
     const { items } = await call('problems.list', {})
+    const seen = (await call('devices.list', {})).items.flatMap(({ did, kind, state, granted, lastSeen }) =>
+      lastSeen === null || state === 'revoked' || canHaveFullAccess(kind)
+        ? []
+        : [[did, Math.max(granted, lastSeen - (lastSeen % HOUR))]],
+    )
     await writeReport(context, account, {
+      seen: Object.fromEntries(seen),
       instance: instance.did,
       address,
       ...(root && { authority: Buffer.from(root.bytes).toString('base64') }),
@@ -106,6 +115,8 @@ export function createServing(
           action === 'new-key' || action === 'use-key'
             ? await replaceKey(action === 'use-key' ? input : undefined)
             : await call(action, { ...attempt(() => JSON.parse(input)), via: undefined })
+        if (action === 'pairings.confirm')
+          for (const delay of REPORTS_AFTER_PAIRING_MS) tasks.later(`report ${delay}`, delay, report)
         return { result: JSON.stringify(result) }
       },
     },
