@@ -54,8 +54,8 @@ export async function joinBeforeServing(context: Context, config: Config, genera
     }
     try {
       if (await isJoined()) return
-      await joinByLink(context, config, generate, show)
-      break
+      if (await joinByLink(context, config, generate, show)) break
+      return terminal.say('The join link did not work. Starting with the account that this node already has.')
     } catch (error) {
       throwIfCancelled(signal)
       if (!page) throw error
@@ -75,7 +75,8 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   if (page) await pause(1500 * REFRESH_SECONDS)
 }
 
-async function joinByLink(context: Context, config: Config, generate: boolean, show: Show): Promise<void> {
+/** False if the link leads nowhere, which must not keep a node from serving the account that it has. */
+async function joinByLink(context: Context, config: Config, generate: boolean, show: Show): Promise<boolean> {
   const { join: url, homeServer } = config
   if (url === undefined) throw new VivimError('pairing-invalid')
   const wishes = { generate, unattended: homeServer !== undefined }
@@ -87,8 +88,8 @@ async function joinByLink(context: Context, config: Config, generate: boolean, s
       for await (const { event, data } of node.events('nodes.add', { url, changes: 'bring' }, context.signal))
         if (event === 'confirm') show('confirm', data.fingerprint)
     }
-    // A link that does not work must not keep a node from serving the account that it has.
-    return await pairAgain().catch(ignoreErrors('already-there', 'pairing-invalid', 'unavailable', 'peer-unreachable'))
+    const paired = pairAgain().catch(ignoreErrors('already-there'))
+    return (await paired.then(() => true, ignoreErrors('pairing-invalid', 'unavailable', 'peer-unreachable'))) ?? false
   }
   const mayWait = wishes.unattended && isComputerLink(url) && parseComputerLink(url).expires > Date.now()
   await joinAccount(
@@ -104,6 +105,7 @@ async function joinByLink(context: Context, config: Config, generate: boolean, s
       onProgress() {},
     },
   )
+  return true
 }
 
 function explain(error: unknown): Parameters<Show> {
