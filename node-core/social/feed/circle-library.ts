@@ -94,7 +94,10 @@ export function createCircleLibrary(deps: FeedDeps, views: Views) {
         (!person || post.author === person) &&
         (!assistant || post.assistant === assistant) &&
         isVisible(post)
-      const ordered = named && !order ? [...named].flatMap((id) => index.byId.get(id) ?? []) : index[order ?? 'newest']
+      const ordered =
+        named && order !== 'newest' ? [...named].flatMap((id) => index.byId.get(id) ?? []) : index[order ?? 'newest']
+      // Among equally liked hits, the better match stays first.
+      if (named && order === 'likes') ordered.sort((a, b) => b.likes - a.likes)
       const start = Number(cursor ?? 0)
       const found = ordered
         .values()

@@ -32,16 +32,18 @@ function Hints({ circle: { id, name, history }, comment = '', change }: CommentP
       <p>
         {text(offered.length > 0 ? 'circles.topics' : 'circles.topics.none')}
         {offered.slice(0, MAX_SUGGESTIONS).map((tag) => (
-          <button
-            key={tag}
-            type="button"
-            className={post.tag}
-            dir="auto"
-            onMouseDown={(event) => event.preventDefault()}
-            onClick={() => add(tag)}
-          >
-            #{tag}
-          </button>
+          // On a phone, a card's style hides a tag that directly follows another.
+          <span key={tag}>
+            <button
+              type="button"
+              className={post.tag}
+              dir="auto"
+              onMouseDown={(event) => event.preventDefault()}
+              onClick={() => add(tag)}
+            >
+              #{tag}
+            </button>
+          </span>
         ))}
       </p>
       <p>{text(history ? 'circles.share.history' : 'circles.share.no-history', { name })}</p>

@@ -8,7 +8,6 @@ import social from '../../components/social/social.module.css'
 import { useMarkSeen } from '../../queries/circles.ts'
 import { useRead } from '../../queries/social.ts'
 import { AnonymousPosts } from './anonymous-posts.tsx'
-import { CircleSearch } from './circle-search.tsx'
 import css from './library.module.css'
 import { CircleLibrary } from './library.tsx'
 import { PinnedRow } from './library-row.tsx'
@@ -25,6 +24,12 @@ export function CirclePosts({ circle, asLibrary }: { circle: CircleDetail; asLib
       {text(mayLackEarlier ? 'circles.late.text' : asLibrary ? 'circles.library.empty.text' : 'places.circle.no-posts')}
     </Empty>
   )
+  const stream = (
+    <>
+      <AnonymousPosts circle={circle} />
+      <Posts filter={{ circle: id }} empty={empty} oldestUnread={oldestUnread} isFilling={Boolean(arriving)} />
+    </>
+  )
   return (
     <>
       {arriving && (
@@ -40,14 +45,7 @@ export function CirclePosts({ circle, asLibrary }: { circle: CircleDetail; asLib
           ))}
         </div>
       )}
-      {asLibrary ? (
-        <CircleLibrary circle={id} empty={empty} />
-      ) : (
-        <CircleSearch circle={id}>
-          <AnonymousPosts circle={circle} />
-          <Posts filter={{ circle: id }} empty={empty} oldestUnread={oldestUnread} isFilling={Boolean(arriving)} />
-        </CircleSearch>
-      )}
+      <CircleLibrary circle={id} empty={empty} stream={!asLibrary && stream} />
     </>
   )
 }

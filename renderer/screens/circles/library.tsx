@@ -21,12 +21,19 @@ type Option = readonly [value: string, name: string]
 /** A search that is filtered or sorted needs more than its best hits. */
 const hitLimits = { plain: 30, refined: 200 }
 
-export function CircleLibrary({ circle, empty }: { circle: string; empty: ReactNode }) {
+/** `stream` takes the place of the list while nothing is typed. */
+export function CircleLibrary({ circle, empty, stream }: { circle: string; empty: ReactNode; stream: ReactNode }) {
   const text = useText()
   const [words, setWords] = useEntryState('library words', '')
   const [chosen, choose] = useEntryState<Omit<Query, 'circle'>>('library filters', {})
   const q = useThrottled(words, 200).trim()
-  const { total, topics = [], people = [], assistants = [] } = useRead(feed['feed.topics'], { circle }).data ?? {}
+  const isList = !stream || q !== ''
+  const {
+    total,
+    topics = [],
+    people = [],
+    assistants = [],
+  } = useRead(feed['feed.topics'], { circle }, { enabled: isList }).data ?? {}
   const select = (field: 'tag' | 'person' | 'assistant' | 'order', first: string, options: Option[]) => (
     <Select
       label=""
@@ -36,9 +43,31 @@ export function CircleLibrary({ circle, empty }: { circle: string; empty: ReactN
       onChange={({ target }) => choose({ ...chosen, [field]: target.value || undefined })}
     />
   )
-  if (total === 0) return empty
   const query = { ...chosen, circle }
   const newest: Option[] = q ? [['newest', text('circles.order.newest')]] : []
+  const filters = (
+    <>
+      {select(
+        'tag',
+        text('circles.all.tag'),
+        topics.map(({ name, count }) => [name, `#${name} (${count})`]),
+      )}
+      {select(
+        'person',
+        text('circles.all.person'),
+        people.map(({ person, count }) => [person.id, `${person.name} (${count})`]),
+      )}
+      {select(
+        'assistant',
+        text('circles.all.assistant'),
+        assistants.map(({ name, count }) => [name, `${name} (${count})`]),
+      )}
+      {select('order', text(q ? 'circles.order.rank' : 'circles.order.newest'), [
+        ...newest,
+        ['likes', text('circles.order.likes')],
+      ])}
+    </>
+  )
   return (
     <>
       <div className={css.filters}>
@@ -52,30 +81,12 @@ export function CircleLibrary({ circle, empty }: { circle: string; empty: ReactN
           value={words}
           onChange={({ target }) => setWords(target.value)}
         />
-        {select(
-          'tag',
-          text('circles.all.tag'),
-          topics.map(({ name, count }) => [name, `#${name} (${count})`]),
-        )}
-        {select(
-          'person',
-          text('circles.all.person'),
-          people.map(({ person, count }) => [person.id, `${person.name} (${count})`]),
-        )}
-        {select(
-          'assistant',
-          text('circles.all.assistant'),
-          assistants.map(({ name, count }) => [name, `${name} (${count})`]),
-        )}
-        {select('order', text(q ? 'circles.order.rank' : 'circles.order.newest'), [
-          ...newest,
-          ['likes', text('circles.order.likes')],
-        ])}
+        {isList && total !== 0 && filters}
       </div>
       {q ? (
         <Found q={q} query={query} limit={hitLimits[Object.values(chosen).some(Boolean) ? 'refined' : 'plain']} />
       ) : (
-        <Rows query={query} />
+        stream || (total === 0 ? empty : <Rows query={query} />)
       )}
     </>
   )
