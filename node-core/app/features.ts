@@ -157,7 +157,8 @@ export const features = socialFeatures
   // Late, because it starts replication, which may need the peer.
   .add('renewal', {
     hosted: ['nodes.list', 'nodes.sync', 'nodes.remove'],
-    create: async (_, { store, sync, devices }) => (await import('./renewal.ts')).createRenewalFeature(store, sync, devices),
+    create: async (_, { store, sync, devices, computers }) =>
+      (await import('./renewal.ts')).createRenewalFeature(store, sync, devices, computers),
   })
   .add('homeServer', {
     create: async (context, { store, sync, devices: { lan }, renewal: { reauthorized }, dispatch }) =>

@@ -27,6 +27,7 @@ export interface LaterFeatures {
   readonly connectors: Pick<Connectors, 'challengeAt'>
   readonly sharing: { readonly handlers: Pick<Handlers<Api>, 'shares.of-conversations'> }
   readonly circles: { roster(account: Did, circle: string): Promise<unknown> }
+  readonly computers: { isIncomplete(account: Did): Promise<boolean> }
   readonly postSources: PostSources
 }
 
@@ -173,6 +174,7 @@ export const libraryFeatures = featureList<LibraryCore>()
         scopeOf,
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,
+        isIncomplete: async (account) => (await later()).computers.isIncomplete(account),
         retrying: (did, read) => damage.retrying(context.accountOf(did), read),
         isDamaged: async (did) => (await damage.list(context.accountOf(did))).total > 0,
         detailOf: handlers['conversations.get'],

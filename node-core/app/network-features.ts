@@ -81,9 +81,21 @@ export const networkFeatures = featureList<Core>()
   })
   .add('computers', {
     hosted: ['computers'],
-    async create(context, { delivery, mail, library: { library }, sync: { partialLog: log, scopes, connectionTo } }) {
+    async create(
+      context,
+      { delivery, mail, library: { library }, sync: { partialLog: log, scopes, connectionTo, following, lacking } },
+    ) {
       const { createComputers } = await import('../network/computers/computers.ts')
-      return createComputers(context, { delivery, mail: mail.computers, library, log, scopes, connectionTo })
+      return createComputers(context, {
+        delivery,
+        mail: mail.computers,
+        library,
+        log,
+        scopes,
+        connectionTo,
+        followed: following.followed,
+        lacking,
+      })
     },
   })
   // Before invites, which reject every introduction that is not theirs.
@@ -114,6 +126,15 @@ export const networkFeatures = featureList<Core>()
   .add('tunnel', {
     create: async (context, { delivery, peer, outbound }) =>
       (await import('./network/tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
+  })
+  .add('homeAddresses', {
+    create: async (context, { delivery, tunnel, peer: { host }, sync: { following } }) =>
+      (await import('../network/computers/addresses.ts')).createHomeAddresses(context, {
+        delivery,
+        tunnel,
+        host,
+        setRoutes: (account, routes) => following.setRoutes(context.accountOf(account), routes),
+      }),
   })
   .add('connection', {
     async create(context, { peer: { host }, p2p, mail, tunnel, devices: { lan } }) {

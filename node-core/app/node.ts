@@ -37,6 +37,7 @@ import { type LaterFeatures, type LibraryCore, libraryFeatures } from './library
 import type { LocalEndpoint } from './local-endpoint.ts'
 import { migrations } from './migrations.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
+import { watchNetwork } from './network/network-changes.ts'
 import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
@@ -61,8 +62,8 @@ export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchMod
 export interface Reach {
   /** Whether it listens on the configured TCP port. */
   readonly port: boolean
-  /** Which connections it starts by itself: none, or all that the user's settings allow. */
-  readonly network: 'none' | 'all'
+  /** Which connections it starts on its own: none, those that sync with the account's other computers, or all that the user's settings allow. */
+  readonly network: 'none' | 'computers' | 'all'
 }
 
 export interface VivimNode extends AsyncDisposable {
@@ -219,9 +220,16 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
         () => response.destroy(),
       )
     }
-    if (network === 'none') for (const feature of hooks) feature.startOffline?.()
+    if (network !== 'all') for (const feature of hooks) feature.startOffline?.()
     const local = await publishLocalAddress(config, random)
     servers.push(await listenLocally(local, handle, stopping.signal, logger))
+    if (network === 'computers') for (const feature of hooks) feature.startSync?.()
+    if (network !== 'none' && !cluster)
+      watchNetwork(store.scheduler.scope('watching the network'), () => {
+        workPolicy.requestPoll()
+        services.mail.reconnect()
+        if (network === 'all') delivery.retryNow()
+      })
     if (network === 'all') {
       await cluster?.listen(delivery)
       await start({ ...(await openHttp()), ...(!port && { rebind: undefined }) })

@@ -16,6 +16,7 @@ import type { roots } from '../contract/api/roots.ts'
 import type { Did } from '../contract/ids.ts'
 import { isForked } from '../log/forks.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
+import type { Computers } from '../network/computers/index.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'
 import type { OpenedStore, StoreWith } from './storage/store.ts'
@@ -49,6 +50,7 @@ export function createRenewal(
   store: RenewedStore,
   nodes: RenewedNodes,
   { authorization }: { authorization: Pick<Devices['authorization'], 'refresh' | 'grantOf'> },
+  computers?: Pick<Computers, 'deviceChanged'>,
 ): Renewal {
   const { reader, writer, keychain, keyring, keysOf, clock, random, logger } = store
   /** Peers whose unproven fork report was accepted. One report each, so a peer cannot force endless key changes. */
@@ -87,9 +89,13 @@ export function createRenewal(
     await authorization.refresh(account)
     return !stopping.signal.aborted
   }
+  async function onSwitch(account: OpenAccount, former: Did): Promise<void> {
+    keyring.open(account)
+    await computers?.deviceChanged(account.did, former).catch(store.failed('announcing the new device key'))
+  }
   const partsFor = (id: number) => {
     const alongside = store.first.id === id ? nodeEntryKinds : []
-    return { reader, writer, keychain, clock, random, alongside, onSwitch: keyring.open }
+    return { reader, writer, keychain, clock, random, alongside, onSwitch }
   }
   async function adopt({ account }: RenewedDevice): Promise<void> {
     logger.info({ account: account.id }, 'this node’s device has a new key')
@@ -129,9 +135,10 @@ export function createRenewalFeature(
   store: RenewedStore & StoreWith<'accountDeps' | 'accountOf'>,
   sync: Sync,
   devices: Pick<Devices, 'authorization' | 'onAuthorityChange'>,
+  computers: Pick<Computers, 'deviceChanged'>,
 ): Feature<typeof roots & typeof nodeMethods> & Pick<Renewal, 'reauthorized'> {
   const { keysOf, accountOf, accountDeps } = store
-  const { renew, replaceGranter, reauthorized, begin, stop } = createRenewal(store, sync, devices)
+  const { renew, replaceGranter, reauthorized, begin, stop } = createRenewal(store, sync, devices, computers)
   devices.onAuthorityChange((id) => void replaceGranter(id).catch(store.failed('replacing the device key')))
   return {
     reauthorized,
@@ -143,6 +150,7 @@ export function createRenewalFeature(
       begin()
       sync.following.begin()
     },
+    startSync: sync.following.begin,
     stop,
   }
 }

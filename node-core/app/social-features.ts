@@ -245,10 +245,24 @@ export const socialFeatures = networkFeatures
   })
   .add('calls', {
     hosted: ['calls'],
-    async create(context, { delivery, people, circles, notifications, presence, messages, meeting: { iceServers, meet } }) {
+    async create(
+      context,
+      { delivery, people, circles, notifications, presence, messages, sync: { nodeLinks }, meeting: { iceServers, meet } },
+    ) {
       const { createCalls } = await import('../social/calls/calls.ts')
       const { hasChatWith, logCall } = messages
-      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers, meet })
+      return createCalls(context, {
+        delivery,
+        people,
+        circles,
+        notifications,
+        presence,
+        hasChatWith,
+        logCall,
+        iceServers,
+        meet,
+        nodeLinks,
+      })
     },
   })
   .add('push', {

@@ -10,6 +10,7 @@ import { createBackfiller } from '../account/sync/fill.ts'
 import { syncHandlers } from '../account/sync/handlers.ts'
 import type { HostAuthorization } from '../account/sync/host.ts'
 import { syncChannel } from '../account/sync/live.ts'
+import { createNodeLinks } from '../account/sync/node-links.ts'
 import { type NodeDeps, nodeHandlers } from '../account/sync/nodes/handlers.ts'
 import { createPartialLog } from '../account/sync/partial-log.ts'
 import { createReplication } from '../account/sync/replication.ts'
@@ -112,6 +113,13 @@ export function createSync(
   const scopes = createScopes({ reader, keysOf })
   const stalled = createStalledDevices()
   const connections = createConnections(clock, following.followed)
+  let onlySyncs = false
+  const nodeLinks = createNodeLinks({
+    didOf: (account) => store.accountAt(account).did,
+    onlySyncs: () => onlySyncs,
+    onHello: (account, ...greeting) => connections.greeted(accountOf(account).id, ...greeting),
+  })
+  channels.push(nodeLinks.outgoing)
   const syncing = syncHandlers({
     stalled,
     connections,
@@ -132,6 +140,7 @@ export function createSync(
     stalled,
     clocks,
     following,
+    nodeLinks,
     scopes,
     partialLog: createPartialLog({ reader, keysOf, accountOf, accept, backfiller, files, blobs }),
     connectionTo: (account: Did, device: Did) => connections.to(accountOf(account).id, device),
@@ -139,6 +148,9 @@ export function createSync(
     tasks: [{ stop: () => acknowledged.close() }, { stop: () => following.close() }],
     idle: following.idle,
     start: ({ acceptPeer }: Listeners) => serveSync(host, acceptPeer),
+    startSync(): void {
+      onlySyncs = true
+    },
     openAccount: (account: OpenAccount) => following.start(account),
     async closeAccount({ id }: OpenAccount): Promise<void> {
       await following.stop(id)
@@ -149,6 +161,7 @@ export function createSync(
     /** Adds a live channel to future replication connections. */
     addChannel: (channel: ReplicationChannel): void => void channels.push(channel),
     channels: [
+      nodeLinks.incoming,
       syncChannel({
         ...news,
         exchange: (request, { caller, signal }) =>

@@ -121,6 +121,8 @@ export interface FeatureHooks {
   start?(listeners: Listeners): void | Promise<void>
   /** Called instead of `start` if the node runs without the network, as when an agent has started it. */
   startOffline?(): void
+  /** Called after `startOffline` if the node may still dial the account's other computers, to sync. */
+  startSync?(): void
   /** Called once, before the first `sendWaiting`. */
   prepareStop?(): void
   /**

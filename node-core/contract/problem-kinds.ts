@@ -141,6 +141,12 @@ const kinds = {
     action: 'Run “vivim device servers”.',
     screen: '/settings/devices',
   },
+  'home-replaced': {
+    text: 'Another computer stands in for “{subject}”, your preferred home. Until that takes over again, its links do not open and its phones may get nothing.',
+    action: 'Start VIVIM on it, and wait. To hurry, run “vivim home set” there; if it is gone, “vivim home forget --prefer”.',
+    screen: '/settings/network',
+    tray: 'sync',
+  },
   'not-synced': {
     text: 'Your computer “{subject}” has not synced for over two weeks.',
     action: 'Open VIVIM there. If it is gone, revoke it: “vivim device list” shows its id.',

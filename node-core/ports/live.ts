@@ -48,6 +48,8 @@ export interface LiveChannel {
 /** One channel's view of an outgoing replication connection. */
 export interface ReplicationLink {
   readonly account: number
+  /** The other node's device, as verified at sign-in. */
+  readonly device?: Did | undefined
   /** Aborted once the connection is gone. */
   readonly signal: AbortSignal
   /** Returns a message id that is unique within the connection. */

@@ -39,9 +39,9 @@ export interface PeerAuthority {
 export interface Peers {
   /**
    * `url` is an origin or a peer URL. If `authority` is given, it is the only trusted root certificate. With `instance`,
-   * the node is also looked for over libp2p.
+   * the node is also looked for over libp2p, and at the HTTPS origins that `others` returns.
    */
-  at(url: string, authority?: Uint8Array, instance?: Did): PeerAddress
+  at(url: string, authority?: Uint8Array, instance?: Did, others?: () => readonly string[]): PeerAddress
   /**
    * Fetches a node's untrusted root certificate without sending a request. Returns undefined for trusted certificates and
    * plain HTTP. Errors: `unavailable`; `certificate-unknown` if no root is presented.

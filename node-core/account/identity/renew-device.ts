@@ -10,6 +10,7 @@ import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import { capabilities, grantSchema } from '../../contract/events.ts'
+import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { signGrant, validImmediately } from '../../crypto/grants.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
@@ -28,7 +29,7 @@ export interface RenewDeps extends Pick<AccountDeps, 'reader' | 'writer' | 'keyc
   /** Prefixes of other per-device keychain entries to copy to the new device. */
   alongside: readonly string[]
   /** Called before the old device is revoked, so that whatever reacts to that commit already signs as the new one. */
-  onSwitch(account: OpenAccount): void
+  onSwitch(account: OpenAccount, former: Did): void | Promise<void>
 }
 /** New device keys and the grant another node issued for them. */
 export interface Reauthorization {
@@ -119,6 +120,6 @@ async function switchDevice(
   await writer.write([{ sql: 'UPDATE account SET device = ? WHERE id = ?', parameters: [device, account.id] }])
   const opened: OpenAccount = { ...account, device, deviceKey }
   await writer.open(opened)
-  parts.onSwitch(opened)
+  await parts.onSwitch(opened, account.device)
   return { account: opened, first }
 }

@@ -14,16 +14,21 @@ export interface Connection {
   clocks: VectorClock[]
   /** `down`: this node syncs with others, and reaches none of them. */
   state: 'up' | 'down' | 'unknown'
+  /** An agent has started it, so it sends and receives no messages. */
+  onlySyncs: boolean
 }
 export interface Connections {
   /** Notes a sync request from a device. */
   heard(account: number, device: Did, clock: VectorClock): void
+  greeted(account: number, device: Did, onlySyncs: boolean): void
   to(account: number, device: Did): Connection
 }
 
 export function createConnections(time: Clock, followed: (account: number) => readonly ReplicatedNode[]): Connections {
   const callers = new LRUCache<string, { clock: VectorClock; at: number }>(entryLimit(1000))
+  const syncOnly = new LRUCache<string, boolean>(entryLimit(1000))
   return {
+    greeted: (account, device, onlySyncs) => void syncOnly.set(`${account} ${device}`, onlySyncs),
     heard: (account, device, clock) => void callers.set(`${account} ${device}`, { clock, at: time.now() }),
     to(account, device) {
       const caller = callers.get(`${account} ${device}`)
@@ -32,6 +37,7 @@ export function createConnections(time: Clock, followed: (account: number) => re
       const isUp = own.some(({ trouble }) => !trouble) || (caller !== undefined && caller.at + RECENT_MS > time.now())
       return {
         clocks: [caller?.clock, ...own.map(({ state }) => state.clock)].filter((clock) => clock !== undefined),
+        onlySyncs: syncOnly.get(`${account} ${device}`) === true,
         state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
       }
     },

@@ -21,6 +21,8 @@ export interface ReplicatedNode {
   nudge: AbortController
   /** Abort to drop the connection and restart the sync loop. */
   round: AbortController
+  /** Gives up the open sockets, which may be dead, and starts again with the first route. */
+  redial(): void
   /** Callbacks waiting for the next sync result. */
   asked: (() => void)[]
   live: boolean

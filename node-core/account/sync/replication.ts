@@ -6,8 +6,8 @@ import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDamage } from '../../log/damage/rows.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
-import type { ReplicationChannel } from '../../ports/live.ts'
-import type { Peers } from '../../ports/peer-transport.ts'
+import type { ReplicationChannel, ReplicationLink } from '../../ports/live.ts'
+import type { PeerAddress, Peers } from '../../ports/peer-transport.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
@@ -28,6 +28,13 @@ export interface ReplicatedAccount {
   readonly did: Did
   readonly device: Did
   readonly deviceKey: KeyObject
+}
+interface PublishedRoute {
+  readonly instance: Did
+  /** Origins to try when the node's own address fails. */
+  readonly web: readonly string[]
+  /** Where to sync with it if the user has not added it. */
+  readonly url: string | undefined
 }
 export interface ReplicationDeps {
   reader: Reader
@@ -65,10 +72,14 @@ export function createReplication(parts: ReplicationDeps) {
   const all = new Map<string, ReplicatedNode>()
   /** Loops deferred until the node is listening, so offline commands contact no peers. */
   let waiting: (() => void)[] | undefined = []
+  const published = new Map<number, readonly PublishedRoute[]>()
   const accountIn = (account: number) => ({ id: account, sealer: keysOf(account).sealer })
 
   function follow(account: ReplicatedAccount, node: KnownNode): ReplicatedNode {
     const stop = new AbortController()
+    const others = () => published.get(account.id)?.find(({ instance }) => instance === node.instance)?.web ?? []
+    const dial = (): PeerAddress => peers.at(node.url, node.authority, node.instance, others)
+    let route = dial()
     const one: ReplicatedNode = {
       account: account.id,
       node,
@@ -78,12 +89,22 @@ export function createReplication(parts: ReplicationDeps) {
       state: unknownPeer(),
       nudge: new AbortController(),
       round: new AbortController(),
+      redial() {
+        route = dial()
+        one.round.abort()
+      },
       asked: [],
       live: false,
       lastSynced: null,
       trouble: null,
     }
-    const peer = peers.at(node.url, node.authority, node.instance)
+    const peer: PeerAddress = {
+      post: (...request) => route.post(...request),
+      transport: (token) => ({
+        ask: (...request) => route.transport(token).ask(...request),
+        connect: (signal) => route.transport(token).connect(signal),
+      }),
+    }
     const first = () => readFirst(reader, accountIn(account.id), account.device)
     const own = {
       reader,
@@ -109,7 +130,10 @@ export function createReplication(parts: ReplicationDeps) {
     const outbound = {
       ...own,
       transport,
-      channels,
+      channels: channels.map(({ type, open }) => ({
+        type,
+        open: (link: ReplicationLink) => open({ ...link, device: one.host }),
+      })),
       peer: syncPeer(transport),
       filling: {
         count: () => backfiller.count(account.id),
@@ -191,9 +215,9 @@ export function createReplication(parts: ReplicationDeps) {
     for (const { node } of before) follow(account, node)
   }
 
-  // After sleep, connections may be silently dead and loops may be in a long backoff.
+  // After sleep or a change of network, connections may be silently dead and loops may be in a long backoff.
   workPolicy.onPollRequest(() => {
-    for (const { round } of all.values()) round.abort()
+    for (const { redial } of all.values()) redial()
   })
 
   return {
@@ -207,6 +231,17 @@ export function createReplication(parts: ReplicationDeps) {
     async start(account: ReplicatedAccount): Promise<void> {
       for (const node of await readNodes(reader, accountIn(account.id))) follow(account, node)
     },
+    /** Replaces the routes that the account's other nodes have published. */
+    async setRoutes(account: ReplicatedAccount, routes: readonly PublishedRoute[]): Promise<void> {
+      published.set(account.id, routes)
+      const own = (): KnownNode[] => [...all.values()].flatMap((one) => (one.account === account.id ? one.node : []))
+      for (const node of own())
+        if (node.isPublished && !routes.some(({ instance, url }) => instance === node.instance && url === node.url))
+          await remove(account.id, node.id)
+      for (const { instance, url } of routes)
+        if (url && !own().some((node) => node.instance === instance))
+          follow(account, { id: toBase32(random(16)), url, instance, added: clock.now(), isPublished: true })
+    },
     /** Reconnects to an account's nodes with its current device key. */
     restart: (account: ReplicatedAccount): Promise<void> => restartWhere(account, () => true),
     /** Stops sending to a node whose device lost access, until it presents a valid device. */
@@ -218,7 +253,9 @@ export function createReplication(parts: ReplicationDeps) {
     followed: (account: number): ReplicatedNode[] => [...all.values()].filter((one) => one.account === account),
     async list(account: number): Promise<OtherNode[]> {
       const held = await readLogSnapshot(reader, account)
-      return [...all.values()].filter((one) => one.account === account).map((one) => toNodeStatus(one, held, workPolicy))
+      return [...all.values()]
+        .filter((one) => one.account === account && !one.node.isPublished)
+        .map((one) => toNodeStatus(one, held, workPolicy))
     },
     /** Syncs now and returns the node's status. Returns immediately if replication is not running. Error: `not-found`. */
     async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
@@ -247,7 +284,7 @@ export function createReplication(parts: ReplicationDeps) {
       { again = false } = {},
     ): Promise<OtherNode> {
       const own = [...all.values()].filter((one) => one.account === account.id)
-      if (!again && own.some(({ node }) => node.instance === other.instance && node.url === other.url))
+      if (!again && own.some(({ node }) => !node.isPublished && node.instance === other.instance && node.url === other.url))
         throw new VivimError('already-there', 'Sync with that node is already set up.')
       // Replace stale entries: the node moved, or another node had this URL.
       for (const { node } of own)

@@ -46,17 +46,21 @@ export function streamPeer(open: () => Promise<Duplex>): PeerAddress {
 }
 
 /**
- * Uses one of two routes to a node, and switches after a failure. The failed request is not repeated, because some are
+ * Uses one of the routes to a node, and the next one after a failure. The failed request is not repeated, because some are
  * single-use; replication has its own retries.
  */
-export function withFallback(primary: PeerAddress, fallback: PeerAddress, hasFallback: () => boolean): PeerAddress {
-  let useFallback = false
-  async function attempt<T>(request: (route: PeerAddress) => Promise<T>): Promise<T> {
-    const onFallback = useFallback && hasFallback()
+export function withFallback(primary: PeerAddress, fallbacks: () => readonly PeerAddress[]): PeerAddress {
+  let current = 0
+  async function attempt<T extends object>(request: (route: PeerAddress) => Promise<T>): Promise<T> {
+    const routes = [primary, ...fallbacks()]
+    const index = current < routes.length ? current : 0
     try {
-      return await request(onFallback ? fallback : primary)
+      const result = await request(routes[index] ?? primary)
+      // A proxy answers in place of a node that it cannot reach.
+      if ('status' in result && (result.status === 502 || result.status === 504)) current = index + 1
+      return result
     } catch (error) {
-      useFallback = !onFallback
+      current = index + 1
       throw error
     }
   }

@@ -10,6 +10,8 @@ import { openLink } from './link.ts'
 const MAX_RESPONSE_BYTES = 272 * 1024 * 1024
 /** Keep-alive timeout in milliseconds, shorter than the server's. */
 export const KEEP_ALIVE_MS = 15_000
+const CONNECT_MS = 8000
+const SILENCE_MS = 120_000
 
 interface HttpResponse {
   status: number
@@ -76,6 +78,11 @@ function createRequester(origin: string, authority: Uint8Array | undefined, via?
         headers: { ...headers, ...length },
       })
       asking.on('error', fail)
+      // From another network, a private address drops packets, and the system would keep trying for two minutes.
+      asking.on('socket', (socket) => {
+        if (socket.connecting) setTimeout(() => socket.connecting && socket.destroy(), CONNECT_MS).unref()
+      })
+      asking.setTimeout(SILENCE_MS, () => asking.destroy())
       asking.on('response', (answer) => {
         const parts: Uint8Array[] = []
         let size = 0

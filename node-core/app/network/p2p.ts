@@ -86,6 +86,7 @@ export function createP2p(
       if (config.roles.includes('relay')) host.use(await openRelayServices(context, closing))
       void host.start()
     },
+    startSync: host.allowDialling,
     async stop() {
       await host.stop()
       await closing.close()

@@ -1,5 +1,6 @@
 /** Sync between a user's own nodes over libp2p: for nodes without a URL, and for URLs that stop working. */
 import type { Duplex } from 'node:stream'
+import { LRUCache } from 'lru-cache'
 import { trustOnly } from '../../adapters/peer-http/authority.ts'
 import { asSocket, streamPeer, withFallback } from '../../adapters/peer-http/streams.ts'
 import { httpPeer, httpPeers } from '../../adapters/peer-http/transport.ts'
@@ -34,11 +35,16 @@ export function syncPeers(host: Pick<PeerHost, 'peer' | 'current'>, proxies: Pro
   }
   const overStreams = (target: PeerTarget): PeerAddress => streamPeer(async () => (await peer()).open(target, PROTOCOL))
   return {
-    at(url, authority, instance) {
+    at(url, authority, instance, others = () => []) {
       const target = parsePeerUrl(url)
-      if (target) return overStreams(target)
-      const direct = overHttp(url, authority)
-      return instance ? withFallback(direct, overStreams({ id: peerIdOf(instance) }), () => host.current() !== undefined) : direct
+      const primary = target ? overStreams(target) : overHttp(url, authority)
+      if (!instance) return primary
+      const byId = overStreams({ id: peerIdOf(instance) })
+      const web = new LRUCache<string, PeerAddress>({ max: 8, memoMethod: (origin) => overHttp(origin, undefined) })
+      return withFallback(primary, () => [
+        ...others().flatMap((origin) => (origin === url ? [] : web.memo(origin))),
+        ...(!target && host.current() ? [byId] : []),
+      ])
     },
     async authorityAt(url, signal) {
       const target = parsePeerUrl(url)

@@ -18,7 +18,7 @@ import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { DAMAGED, DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
+import { DAMAGED, DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, NOT_SYNCED, SESSIONS_CLOSED, type ToolResult } from './results.ts'
 import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
@@ -33,6 +33,8 @@ interface AssistantDeps {
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
   catchUp: CatchUp
+  /** Whether conversations of another computer may be missing. */
+  isIncomplete(account: Did): Promise<boolean>
   /** Repeats a read that met damaged data, after a check. */
   retrying<T>(account: Did, read: () => Promise<T>): Promise<T>
   isDamaged(account: Did): Promise<boolean>
@@ -64,7 +66,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
-  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, isDamaged, apiOf }: AssistantDeps,
+  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, isDamaged, isIncomplete, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -108,7 +110,8 @@ export function createAssistant(
     const isCurrent = await importNewest(account)
     const stops = (await context.problems.reported(account)).filter(({ kind }) => problemKinds[kind].losesHistory)
     if (stops.length > 0) return stops.some(({ kind }) => kind === 'disk-full') ? DISK_FULL : NOT_KEPT
-    return isCurrent ? undefined : NOT_CURRENT
+    if (!isCurrent) return NOT_CURRENT
+    return (await isIncomplete(account)) ? NOT_SYNCED : undefined
   }
 
   async function run(

@@ -24,6 +24,7 @@ export function postIdOf(id: string): PostId {
 }
 
 export const NOT_CURRENT = ownText`The newest sessions are not imported yet, so they may be missing here. Ask again in a few seconds.`
+export const NOT_SYNCED = ownText`VIVIM has not synced with the user’s other computer, so that computer’s newest sessions may be missing here.`
 export const SESSIONS_CLOSED = ownText`Some sessions may be private, and are closed to you until the user answers in VIVIM or with “vivim project questions”.`
 export const DOWNLOAD_CLOSED = ownText`A downloaded export is closed to you until the user answers in VIVIM or with “vivim project questions”.`
 export const DAMAGED = ownText`Some of VIVIM’s data is damaged, so messages may be missing.`

@@ -55,7 +55,7 @@ export async function runNode(
       if (url) await writeAddress(config.dataDirectory, url)
       using _collecting = collectWhileIdle()
       const end = await options.until({ ...opened, config, url, isPaired })
-      if (end !== 'paired') return { end, unsent: end === 'stop' && network !== 'none' ? await node.finishSending() : 0 }
+      if (end !== 'paired') return { end, unsent: end === 'stop' && network === 'all' ? await node.finishSending() : 0 }
     } finally {
       await removeAddress(config.dataDirectory)
     }

@@ -37,6 +37,7 @@ export const computers = defineMethods({
         }),
       ),
       next: z.null(),
+      incomplete: z.literal(true).optional().describe('Conversations of another computer may be missing here.'),
     }),
     errors: [],
   },

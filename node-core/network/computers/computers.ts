@@ -29,6 +29,13 @@ const LAST_WAIT_MS = 4000
 export interface Computers {
   /** Starts to mail changes to a computer that has just copied the log up to `events`. */
   add(account: Did, device: Did, events: VectorClock): Promise<void>
+  /** Whether conversations of another computer may be missing here. */
+  isIncomplete(account: Did): Promise<boolean>
+  /**
+   * Carries this computer's listing and roles over to its new device key. Call it before the former key is revoked, or the
+   * others take the computer for lost.
+   */
+  deviceChanged(account: Did, former: Did): Promise<void>
   /** Mails a few bytes to one computer, once. Error: `peer-unreachable`. */
   signal(account: Did, device: Did, bytes: Uint8Array): Promise<void>
   /** A relay can repeat a signal. `sentAt` is by its sender's clock. */
@@ -109,9 +116,13 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     for (const pair of mail.isReady(account) ? await pairsOf(account) : [])
       times.push((await sending.send(pair, isStopping).catch(ignoreErrors('peer-unreachable'))) ?? clock.now() + MINUTE)
     times.push(await home.review(account, isStopping))
-    const { state } = await home.status(account)
-    if (shownStates.get(account) !== state) refreshScreens(account)
-    shownStates.set(account, state)
+    const { state, preferred } = await home.status(account)
+    const shown = `${state} ${preferred?.id}`
+    if (shownStates.get(account) !== shown) {
+      refreshScreens(account)
+      context.problems.changed(account)
+    }
+    shownStates.set(account, shown)
     const delay = Math.min(...times) - clock.now()
     if (delay <= 0) sendNow(account)
     else tasks.later(`timer ${account}`, delay, async () => sendNow(account))
@@ -161,6 +172,20 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     })
   }
 
+  async function isIncomplete(account: Did): Promise<boolean> {
+    const { id } = context.accountOf(account)
+    const followed = given.followed(id)
+    if (followed.length === 0 && (await delivery.otherComputers(account)).length === 0) return false
+    // A node that reads no mail learns of new conversations only by dialling.
+    const isInformed = phase !== 'created' || followed.some(({ lastSynced, trouble }) => lastSynced !== null && !trouble)
+    return !isInformed || (await given.lacking(id)) > 0
+  }
+
+  context.problems.derive(async (account) => {
+    const preferred = await deps.preference.get(account)
+    const { device } = await delivery.describeHome(account)
+    return preferred && device && device !== preferred.id ? [{ kind: 'home-replaced', subject: preferred.name }] : []
+  })
   context.onCommit((id, _, changes, midImport) => {
     const account = context.accounts().find((open) => open.id === id)?.did
     if (!account) return
@@ -194,7 +219,13 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
   })
 
   return {
-    handlers: computerHandlers(context, { ...deps, home, sending, sendNow }),
+    handlers: computerHandlers(context, { ...deps, home, sending, sendNow, isIncomplete }),
+    isIncomplete,
+    async deviceChanged(account, former) {
+      await withAllowance('protective', () => list(account))
+      await delivery.keepHomeRole(account, former)
+      await deps.preference.renew(account)
+    },
     async add(account, device, events) {
       await list(account)
       await records(account).update(async (batch) => {

@@ -18,6 +18,7 @@ export type ComputersContext = ContextWith<
   | 'failed'
   | 'instance'
   | 'onCommit'
+  | 'problems'
   | 'pubsub'
   | 'records'
   | 'scheduler'
@@ -30,6 +31,7 @@ export interface ComputersDeps {
     | 'becomeHome'
     | 'describeHome'
     | 'holdsHomeRole'
+    | 'keepHomeRole'
     | 'otherComputers'
     | 'otherNodes'
     | 'revocationNotice'
@@ -41,6 +43,10 @@ export interface ComputersDeps {
   log: PartialLog
   scopes: Pick<Scopes, 'contentOf'>
   connectionTo(account: Did, device: Did): Connection
+  /** The nodes that this one dials. */
+  followed(account: number): readonly { lastSynced: number | null; trouble: object | null }[]
+  /** The number of imported parts and files that are not copied yet. */
+  lacking(account: number): Promise<number>
 }
 export interface ExchangeDeps extends ComputersDeps {
   pairs: Pairs

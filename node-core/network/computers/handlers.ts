@@ -17,11 +17,12 @@ interface HandlerDeps extends ExchangeDeps {
   home: Home
   sending: Sending
   sendNow(account: Did): void
+  isIncomplete(account: Did): Promise<boolean>
 }
 
 export function computerHandlers(
   { records, blobs, accountOf }: ComputersContext,
-  { delivery, library, scopes, pairs, preference, home, sending, sendNow }: HandlerDeps,
+  { delivery, library, scopes, pairs, preference, home, sending, sendNow, isIncomplete }: HandlerDeps,
 ): Handlers<typeof computers> {
   return {
     async 'computers.list'(_, call) {
@@ -38,7 +39,7 @@ export function computerHandlers(
           sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }
       })
-      return { items: await Promise.all(items), next: null }
+      return { items: await Promise.all(items), next: null, ...((await isIncomplete(account)) && { incomplete: true as const }) }
     },
     async 'computers.home'(_, { account }) {
       if (await home.ask(account)) sendNow(account)

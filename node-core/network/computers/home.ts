@@ -41,9 +41,9 @@ export function createHome(context: ComputersContext, deps: ExchangeDeps): Home 
     typeof pair?.run.question === 'object' ? pair.run.question.time + ANSWER_MS : Infinity
 
   async function stateOf(account: Did, device: Did): Promise<HomeStatus['state']> {
-    const connection = connectionTo(account, device).state
+    const { state: connection, onlySyncs } = connectionTo(account, device)
     const pair = await homePair(account)
-    if (connection === 'up') return 'online'
+    if (connection === 'up') return onlySyncs ? 'away' : 'online'
     if (!pair) return connection === 'down' ? 'away' : 'unknown'
     if (!mail.isReady(account)) return 'unknown'
     if (pair.state.heard?.isStopping || deadlineOf(pair) <= clock.now()) return 'away'

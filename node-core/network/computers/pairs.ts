@@ -68,7 +68,9 @@ export function createPairs(context: ContextWith<'clock' | 'storage'>, onNew: (a
 
   async function create(account: Did, computer: Computer): Promise<PairState> {
     await onNew(account)
-    const listed = { events: computer.events, rows: 0 }
+    // After this node has changed its device key, the new grant must be in the first update, not behind the whole log.
+    const former = [...loaded.values()].findLast((pair) => pair.account === account && pair.computer.device === computer.device)
+    const listed = { events: former?.state.confirmed.events ?? computer.events, rows: 0 }
     const state: PairState = {
       confirmed: listed,
       sent: listed,

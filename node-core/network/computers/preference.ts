@@ -64,7 +64,10 @@ export function createPreference(context: ComputersContext, { delivery, mail }: 
       if (device && device !== accountOf(account).device && !(await otherNode(account, device)))
         throw new VivimError('not-found', 'There is no such computer.')
       if (device && (await mail.addresses(account)).length === 0)
-        throw new VivimError('conflict', 'A preferred home needs mailboxes, to learn what happened while it was off.')
+        throw new VivimError(
+          'conflict',
+          'A preferred home needs mailboxes, to learn what happened while it was off. Run “vivim connect”.',
+        )
       await write(account, device)
     },
     async renew(account) {

@@ -273,6 +273,7 @@ export async function createDelivery(
     describeHome: identities.describeHome,
     keyEpoch: identities.keyEpoch,
     becomeHome: maintenance.becomeHome,
+    keepHomeRole: maintenance.keepHomeRole,
     send: outbox.send,
     sendGate: groups.sendGate,
     resume: outbox.queue.resume,

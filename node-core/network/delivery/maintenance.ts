@@ -38,6 +38,7 @@ export interface Maintenance {
   isReviewing(): boolean
   /** Makes this node the home node, and tells the account's contacts. */
   becomeHome(account: Did): Promise<void>
+  keepHomeRole(account: Did, former: Did): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
   grew(account: Did, rows: number): void
   /** Stops the work for an account that is closing. */
@@ -119,6 +120,11 @@ export function createMaintenance(
       if (!here) await outbox.review(account, false)
       // A node that has not read its mail may have lost the role without knowing it.
       if (!(await role.isHome(account))) await claimHome(account)
+    },
+    async keepHomeRole(account, former) {
+      identities.invalidate(account)
+      if ((await identities.describeHome(account)).device === former && (await identities.canSign(account)))
+        await withAllowance('protective', () => claimHome(account))
     },
     start() {
       started = true

@@ -363,6 +363,8 @@ export interface TransportHost extends RevocationNotices, Delivery, OwnComputers
   keyEpoch(account: Did): Promise<{ epoch: string; isKeyCurrent: boolean }>
   /** Makes this node the home node. Error: `profile-needed`. */
   becomeHome(account: Did): Promise<void>
+  /** Call it when this node has a new device key. It stays the home node if it was that as `former`. */
+  keepHomeRole(account: Did, former: Did): Promise<void>
   addTransport(transport: Transport): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>

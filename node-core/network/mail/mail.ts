@@ -87,6 +87,8 @@ export interface Mail {
   status(account: Did): MailStatus
   /** Call it when the network mode has changed. */
   review(): Promise<void>
+  /** Replaces the connections, which may be dead without knowing it. */
+  reconnect(): void
 }
 
 export function createMail(
@@ -177,9 +179,12 @@ export function createMail(
       }
       if (routes.size > 0) tasks.later('tick', TICK_MS, tick)
     })
+  function reconnect(): void {
+    for (const route of routes.values()) route.retry(true)
+  }
   /** Timers stand still while the computer sleeps, so a jump of the clock means that the connections are probably dead. */
   function noticeSleep(): void {
-    if (lastTick > 0 && clock.now() - lastTick > 4 * TICK_MS) for (const route of routes.values()) route.retry(true)
+    if (lastTick > 0 && clock.now() - lastTick > 4 * TICK_MS) reconnect()
     lastTick = clock.now()
   }
   async function tick(): Promise<void> {
@@ -278,6 +283,7 @@ export function createMail(
       charge: async (account, size, send) => await routeOf(account).charge(size, send),
     }),
     review,
+    reconnect,
     status,
     isReady,
     iceServers: async (account) => (await routes.get(account)?.iceServers()) ?? [],

@@ -1,5 +1,6 @@
 /** Owns the peer's lifetime. A change of settings replaces the peer, so protocols attach through `use`. */
 
+import { generateKeyPairSync } from 'node:crypto'
 import type { ContextWith } from '../../base/feature.ts'
 import type { NetworkStatus } from '../../contract/api/network.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -26,6 +27,8 @@ export interface PeerHost {
   configure(amend: (settings: PeerSettings) => Partial<PeerOptions>): void
   /** Resolves even if the start fails; see `failure`. */
   start(): Promise<void>
+  /** Instead of `start`: the first call of `peer` starts one that listens nowhere and serves nothing. */
+  allowDialling(): void
   reconfigure(changes: Partial<PeerSettings>): Promise<void>
   stop(): Promise<void>
 }
@@ -41,6 +44,8 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
   const amendments: Parameters<PeerHost['configure']>[0][] = []
   let settings = initial
   let serving = false
+  let mayDial = false
+  let dialler: Peer | undefined
   let peer: Peer | undefined
   let release: Peer['release'] | undefined
   let failure: unknown
@@ -48,8 +53,8 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
   const isWanted = (): boolean => serving && modeOf(settings) !== 'off'
 
   async function stopPeer(): Promise<void> {
-    const old = peer
-    peer = undefined
+    const old = peer ?? dialler
+    peer = dialler = undefined
     await old?.stop().catch(failed('stopping the peer'))
   }
   async function replacePeer(): Promise<void> {
@@ -72,6 +77,21 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       await stopPeer()
     }
   }
+  async function startDialler(): Promise<Peer> {
+    if (!mayDial || modeOf(settings) === 'off') throw new VivimError('network-off')
+    const { internet = false } = peerOptionsOf(settings, instance.did)
+    // With the node's own key, the other computer would take this for a node that it can call.
+    const key = generateKeyPairSync('ed25519').privateKey
+    dialler ??= await startPeer({
+      key,
+      listen: [],
+      internet,
+      allowLoopback: settings.allowLoopbackPeers,
+      records: options.records,
+    })
+    release = dialler.release
+    return dialler
+  }
   const apply = (): Promise<void> => exclusive(replacePeer)
 
   return {
@@ -82,6 +102,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
     current: () => peer,
     settled: () => exclusive(() => peer),
     async peer() {
+      if (mayDial) return await exclusive(startDialler)
       await exclusive(() => {})
       if (!peer) throw new VivimError(isWanted() ? 'peer-unreachable' : 'network-off', undefined, { cause: failure })
       return peer
@@ -94,12 +115,15 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       if (isWanted()) void exclusive(() => new Promise((resolve) => setTimeout(resolve, 100)))
       return apply()
     },
+    allowDialling() {
+      mayDial = true
+    },
     reconfigure(changes) {
       settings = { ...settings, ...changes }
       return Object.keys(changes).every((key) => key === 'declinedHelpers') ? Promise.resolve() : apply()
     },
     async stop() {
-      serving = false
+      serving = mayDial = false
       await apply()
       const last = release
       release = undefined

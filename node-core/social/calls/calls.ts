@@ -1,8 +1,16 @@
 /** Relays signals between an account's devices and the other person's node, and decides who may ring. */
 
+import type { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
-import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/social/calls.ts'
+import {
+  callSettings,
+  type calls,
+  type EndReason,
+  type IceServer,
+  type Signal,
+  type SignalEvent,
+} from '../../contract/api/social/calls.ts'
 import type { ChatMessage } from '../../contract/api/social/chats.ts'
 import type { PresenceEvent } from '../../contract/api/social/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -16,6 +24,7 @@ import { type AcquaintanceDeps, isAcquaintance } from './acquaintance.ts'
 import { signFingerprints, verifyFingerprints } from './fingerprints.ts'
 import { answerRequest, endRequest, iceRequest, missedMessage, offerRequest } from './messages.ts'
 import { type Call, createCallStore } from './store.ts'
+import { createViaHome, type Step, type ViaHomeDeps } from './via-home.ts'
 
 const MAX_RINGING_PER_PERSON = 4
 const OFFERS_PER_HOUR = 120
@@ -28,8 +37,10 @@ const settings = defineCollection({
   merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),
 })
 
-interface CallsDeps extends AcquaintanceDeps {
-  delivery: Pick<Delivery, 'answer' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
+type InputOf<Name extends keyof typeof calls> = z.output<(typeof calls)[Name]['input']>
+
+interface CallsDeps extends AcquaintanceDeps, ViaHomeDeps {
+  delivery: ViaHomeDeps['delivery'] & Pick<Delivery, 'answer' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
   presence: PresenceService
   /** Adds the call to the chat's history, or updates it there. */
@@ -44,7 +55,7 @@ const refused = (): VivimError => new VivimError('forbidden', 'This person does 
 const noticeOf = ({ id, peer }: Omit<Call, 'stage'>) => ({ kind: 'call' as const, from: peer, key: id })
 
 export function createCalls(
-  context: ContextWith<'clock' | 'config' | 'presence' | 'pubsub' | 'random' | 'records'>,
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'presence' | 'pubsub' | 'random' | 'records'>,
   deps: CallsDeps,
 ): Feature<typeof calls> {
   const { clock, random, records } = context
@@ -57,6 +68,13 @@ export function createCalls(
   const settingsOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? { enabled: true, relayOnly: false }
   const timeout = (): AbortSignal => AbortSignal.timeout(TIMEOUT_MS)
 
+  const newId = (): string => toBase32(random(16))
+  const viaHome = createViaHome(context, deps, { onStep: take, onSignal: mirror })
+
+  async function emit(account: Did, call: Omit<Call, 'stage'>, fields: Partial<Signal>): Promise<void> {
+    await store.emit(account, call, fields)
+    await viaHome.passOn(account, { id: call.id, peer: call.peer, kind: call.kind, ...fields })
+  }
   function assertAllowed(): void {
     if (!allowed) throw new VivimError('forbidden', 'Calls and direct transfers are off while the node uses only Tor.')
   }
@@ -85,7 +103,7 @@ export function createCalls(
   }
   async function finish(account: Did, call: Omit<Call, 'stage'>, end: EndReason): Promise<boolean> {
     const first = await store.advance(account, call, 'ended')
-    if (first) await store.emit(account, call, { end })
+    if (first) await emit(account, call, { end })
     if (first && (call.answered || end === 'declined')) log(account, call, end)
     return first
   }
@@ -115,7 +133,7 @@ export function createCalls(
     // The notification stays as the missed call, unless the user reacts.
     if (!file) await notifications.notify(account, noticeOf(call))
     log(account, call)
-    await store.emit(account, call, { offer: { type: 'offer', sdp, fingerprints }, ...(file && { file }) })
+    await emit(account, call, { offer: { type: 'offer', sdp, fingerprints }, ...(file && { file }) })
     return null
   })
   async function leaveMissedCall(account: Did, { id, peer, kind }: Omit<Call, 'stage'>): Promise<void> {
@@ -135,14 +153,14 @@ export function createCalls(
     const fingerprints = await verifyFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp, proof })
     if (!call.outgoing) throw notRinging()
     await activate(account, call)
-    await store.emit(account, call, { answer: { type: 'answer', sdp, fingerprints } })
+    await emit(account, call, { answer: { type: 'answer', sdp, fingerprints } })
     return null
   })
   delivery.answer(iceRequest, async ({ account, from, body: { id, ice } }) => {
     const call = await requireCall(account, id, from)
     if (call.stage === 'ended') throw new VivimError('conflict', 'The call has ended.')
     if (!maySendIce(account, id)) throw new VivimError('too-many-requests')
-    await store.emit(account, call, { ice })
+    await emit(account, call, { ice })
     return null
   })
   delivery.answer(endRequest, async ({ account, from, body: { id, reason } }) => {
@@ -150,53 +168,81 @@ export function createCalls(
     return null
   })
 
+  async function offer(account: Did, { peer, sdp, kind, file = null, id = newId() }: InputOf<'calls.offer'>): Promise<void> {
+    assertAllowed()
+    if (peer === account) throw new VivimError('bad-request', 'You cannot call yourself.')
+    if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request', 'file goes with the kind “file” only.')
+    if (await people.isBlocked(account, peer)) throw new VivimError('forbidden', 'Unblock this person first.')
+    if (!(await delivery.isHome(account))) throw new VivimError('not-home', 'The home node has just changed. Call again.')
+    const proof = await signFingerprints(delivery, account, peer, { id, type: 'offer', sdp })
+    if (!mayOffer(account, `to ${peer}`)) throw new VivimError('too-many-requests')
+    const call = { id, peer, kind, outgoing: true }
+    if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
+    log(account, call)
+    await deps.meet(account, peer)
+    // The caller may have hung up meanwhile.
+    if ((await store.get(account, id))?.stage !== 'ringing') return await leaveMissedCall(account, call)
+    await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
+  }
+  async function answer(account: Did, { id, sdp }: InputOf<'calls.answer'>): Promise<void> {
+    assertAllowed()
+    const call = await requireCall(account, id)
+    const proof = await signFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp })
+    if (call.outgoing) throw notRinging()
+    const active = await activate(account, call)
+    await emit(account, call, { accepted: true })
+    await orFail(account, active, delivery.request(account, call.peer, answerRequest, { id, sdp, proof }, timeout()))
+    await notifications.retract(account, noticeOf(call))
+  }
+  async function sendIce(account: Did, { id, ice }: InputOf<'calls.ice'>): Promise<void> {
+    assertAllowed()
+    const { peer, stage, outgoing } = await requireCall(account, id)
+    // Candidates reveal addresses, so none leave before the user has accepted.
+    if (stage !== 'active' && !(outgoing && stage === 'ringing')) throw new VivimError('conflict', 'The call is not active.')
+    await delivery.request(account, peer, iceRequest, { id, ice }, timeout())
+  }
+  async function hangUp(account: Did, { id, reason }: InputOf<'calls.end'>): Promise<void> {
+    const call = await requireCall(account, id)
+    if (!(await finish(account, call, reason))) return
+    if (reason === 'declined') await notifications.retract(account, noticeOf(call))
+    // If the other node is gone, its browser notices the closed connection or the ringing times out.
+    await Promise.allSettled([delivery.request(account, call.peer, endRequest, { id, reason }, timeout())])
+  }
+  function take(account: Did, step: Step): Promise<void> {
+    if ('offer' in step) return offer(account, step.offer)
+    if ('answer' in step) return answer(account, step.answer)
+    return 'ice' in step ? sendIce(account, step.ice) : hangUp(account, step.end)
+  }
+  /** A call stays with the computer that began its signalling. */
+  async function route(account: Did, id: string, step: Step): Promise<Record<string, never>> {
+    const via = (await store.get(account, id))?.via
+    await (via ? viaHome.ask(account, via, step) : take(account, step))
+    return {}
+  }
+  /** Shows the home node's signal to this computer's devices. */
+  async function mirror(account: Did, signal: Signal, via: Did): Promise<void> {
+    if (!allowed) return
+    const { id, peer, kind } = signal
+    const call = { id, peer, kind, via, outgoing: (await store.get(account, id))?.outgoing ?? !signal.offer }
+    if (!signal.ice) await store.advance(account, call, signal.end ? 'ended' : signal.offer ? 'ringing' : 'active')
+    await store.emit(account, call, signal)
+  }
+
   return {
     handlers: {
-      async 'calls.offer'({ peer, sdp, kind, file = null, id = toBase32(random(16)) }, { account }) {
+      async 'calls.offer'({ id = newId(), ...rest }, { account }) {
         assertAllowed()
         await people.requireProfile(account)
-        if (peer === account) throw new VivimError('bad-request', 'You cannot call yourself.')
-        if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request', 'file goes with the kind “file” only.')
-        if (await people.isBlocked(account, peer)) throw new VivimError('forbidden', 'Unblock this person first.')
-        if (!(await delivery.isHome(account))) throw new VivimError('not-home', 'Call from a device that uses your home node.')
-        const proof = await signFingerprints(delivery, account, peer, { id, type: 'offer', sdp })
-        if (!mayOffer(account, `to ${peer}`)) throw new VivimError('too-many-requests')
-        const call = { id, peer, kind, outgoing: true }
-        if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
-        log(account, call)
-        await deps.meet(account, peer)
-        // The caller may have hung up meanwhile.
-        if ((await store.get(account, id))?.stage !== 'ringing') return await leaveMissedCall(account, call).then(() => ({ id }))
-        await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
+        if (!(await delivery.isHome(account))) {
+          const call = { id, peer: rest.peer, kind: rest.kind, outgoing: true, via: await viaHome.home(account) }
+          if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
+        }
+        await route(account, id, { offer: { id, ...rest } })
         return { id }
       },
-      async 'calls.answer'({ id, sdp }, { account }) {
-        assertAllowed()
-        const call = await requireCall(account, id)
-        const proof = await signFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp })
-        if (call.outgoing) throw notRinging()
-        const active = await activate(account, call)
-        await store.emit(account, call, { accepted: true })
-        await orFail(account, active, delivery.request(account, call.peer, answerRequest, { id, sdp, proof }, timeout()))
-        await notifications.retract(account, noticeOf(call))
-        return {}
-      },
-      async 'calls.ice'({ id, ice }, { account }) {
-        assertAllowed()
-        const { peer, stage, outgoing } = await requireCall(account, id)
-        // Candidates reveal addresses, so none leave before the user has accepted.
-        if (stage !== 'active' && !(outgoing && stage === 'ringing')) throw new VivimError('conflict', 'The call is not active.')
-        await delivery.request(account, peer, iceRequest, { id, ice }, timeout())
-        return {}
-      },
-      async 'calls.end'({ id, reason }, { account }) {
-        const call = await requireCall(account, id)
-        if (!(await finish(account, call, reason))) return {}
-        if (reason === 'declined') await notifications.retract(account, noticeOf(call))
-        // If the other node is gone, its browser notices the closed connection or the ringing times out.
-        await Promise.allSettled([delivery.request(account, call.peer, endRequest, { id, reason }, timeout())])
-        return {}
-      },
+      'calls.answer': (input, { account }) => route(account, input.id, { answer: input }),
+      'calls.ice': (input, { account }) => route(account, input.id, { ice: input }),
+      'calls.end': (input, { account }) => route(account, input.id, { end: input }),
       async 'calls.poll'({ peer, lastEventId = '0' }, { account }) {
         const events = (await store.signals(account, lastEventId)).filter(({ data }) => data.peer === peer)
         return { items: events.map(({ data }) => data), lastEventId: events.at(-1)?.id ?? lastEventId }

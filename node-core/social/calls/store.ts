@@ -15,7 +15,16 @@ const stages = {
   ended: { counter: 3, ttlMs: 10 * MINUTE },
 } as const
 
-export type Call = { id: string; peer: Did; kind: CallKind; outgoing: boolean; stage: keyof typeof stages; answered?: number }
+export type Call = {
+  id: string
+  peer: Did
+  kind: CallKind
+  outgoing: boolean
+  stage: keyof typeof stages
+  answered?: number
+  /** The computer that signals with the friend, if that is not this one. */
+  via?: Did
+}
 
 export function createCallStore({ clock, pubsub, presence: store }: ContextWith<'clock' | 'presence' | 'pubsub'>) {
   const exclusive = createLocks()

@@ -76,13 +76,15 @@ export const linkRoutes =
   (deps: SharingDeps): FastifyPluginAsync =>
   async (app) => {
     async function ownerOf(id: string): Promise<Did> {
-      for (const { did } of deps.context.accounts())
-        if (
-          (await deps.delivery.isHome(did)) &&
-          (await deps.context.records(did).get(shares, id)) &&
-          (await deps.hosting.isActive(did))
-        )
-          return did
+      for (const { did } of deps.context.accounts()) {
+        // First, because it waits for the other computers' mail, which may revoke the link.
+        const isHome = await deps.delivery.isHome(did)
+        if (!(await deps.context.records(did).get(shares, id)) || !(await deps.hosting.isActive(did))) continue
+        if (isHome) return did
+        const access = await loadAccess(deps, did, id)
+        if (access?.share.policy.link && decide(access.facts, { hasLink: true }, 'view').allowed)
+          throw new VivimError('unavailable', 'This node cannot serve the link now. Try again later.')
+      }
       throw new VivimError('not-found')
     }
 

@@ -2,6 +2,7 @@
 import type { Share } from '../../contract/api/social/shares.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isLoopbackUrl } from '../../contract/loopback-url.ts'
+import { homeAddresses } from '../../network/computers/index.ts'
 import type { SharingDeps } from './deps.ts'
 
 interface WebAddress {
@@ -17,13 +18,19 @@ const warnings = {
 }
 
 export async function webAddressOf(
-  { delivery, tunnel }: Pick<SharingDeps, 'delivery' | 'tunnel'>,
+  { context, delivery, tunnel }: Pick<SharingDeps, 'context' | 'delivery' | 'tunnel'>,
   account: Did,
   use: 'links' | 'profile',
 ): Promise<WebAddress> {
+  async function ofHomeNode(): Promise<string | undefined> {
+    const { instance, urls } = await delivery.card(account)
+    const told = await context.records(account).get(homeAddresses, instance)
+    // Up to 0.6.0, an address in the card served both uses.
+    return told ? (told[use] ?? undefined) : urls[0]
+  }
   const isHome = await delivery.isHome(account)
   const own = use === 'links' ? delivery.publicUrl() : delivery.profileUrl()
-  const origin = isHome ? own : (await delivery.card(account)).urls[0]
+  const origin = isHome ? own : await ofHomeNode()
   const links = isHome ? tunnel.links() : undefined
   return { origin, state: !origin || isLoopbackUrl(origin) ? 'none' : links?.isDown ? 'down' : 'ready', lostAt: links?.lostAt }
 }

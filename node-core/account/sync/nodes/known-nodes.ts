@@ -30,6 +30,8 @@ export interface KnownNode {
   readonly added: number
   /** The pinned root certificate (DER), if the user confirmed one. No other CA is then trusted. */
   readonly authority?: Uint8Array | undefined
+  /** It has published its address in the log. Such an entry is neither stored nor listed. */
+  readonly isPublished?: true
 }
 const content = z.object({ url: z.string(), instance: did, authority: z.instanceof(Uint8Array).optional() })
 const associatedDataOf = (account: number, name: Uint8Array): string =>

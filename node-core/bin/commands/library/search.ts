@@ -112,6 +112,8 @@ export const searchCommand = command({
     else {
       if (nearest) terminal.say('No single message has all the words. Showing the nearest matches.')
       const aboutMeaning = noteOn(meaning, total === 0 || nearest === true)
+      if ((await node.call('computers.list', {}, signal)).incomplete)
+        terminal.say('This computer has not synced with your other one, whose newest conversations may be missing.')
       if (indexing && !aboutMeaning) terminal.say('Older posts and messages are still being indexed.')
       for (const { typed, found } of correctionsIn(page.items))
         terminal.say(`“${oneLine(typed)}” also matched a similar spelling: ${oneLine(found.join(', '))}.`)

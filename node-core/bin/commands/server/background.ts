@@ -149,7 +149,7 @@ export async function runInBackground(
         throw new VivimError('bad-request', 'Only a node with a library of its own runs in the background. Use “vivim serve”.')
       const { end } = await runNode(context, {
         port: isForAgents ? 'none' : 'preferred',
-        network: isForAgents ? 'none' : 'all',
+        network: isForAgents ? 'computers' : 'all',
         overrides,
         wishes: { background, unattended: true, onRequest, ...(passphrase && { typed: passphraseBytes(passphrase) }) },
         until: serve,

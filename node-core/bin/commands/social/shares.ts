@@ -73,6 +73,14 @@ async function waitUntilTold(node: NodeClient, share: string, signal: AbortSigna
   }
 }
 
+/** A share is active once it is stored, but only a running home node sends it. */
+async function sayWhatWaits({ terminal, signal }: Context, node: NodeClient): Promise<void> {
+  const { state, name } = await node.call('computers.home', {}, signal)
+  if (!node.remote && state !== 'online') terminal.say('Nothing is sent until VIVIM runs: start the app, or run “vivim start”.')
+  else if (state === 'away')
+    terminal.say(`It waits for your computer “${oneLine(name ?? '')}”. To send from this one: vivim home set`)
+}
+
 /** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
 function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
   const { terminal, signal } = context
@@ -131,6 +139,7 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   async function saveAndWarn(node: NodeClient): Promise<Share> {
     const saved = await save(node)
     if (saved.linkWarning && !terminal.json) terminal.say(`Warning: ${saved.linkWarning}`)
+    if (saved.state !== 'draft' && !terminal.json) await sayWhatWaits(context, node)
     return saved
   }
   return printResult(context, async (node) => withFollowing(context, node, await saveAndWarn(node), values), followedLines)

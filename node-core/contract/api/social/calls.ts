@@ -34,7 +34,7 @@ const description = <Type extends string>(type: Type) =>
     fingerprints: z.array(z.string()).describe('The DTLS fingerprints in the SDP. The node has verified their signature.'),
   })
 
-const signal = z
+export const signal = z
   .object({
     id: callId,
     peer: did.describe('The other person.'),

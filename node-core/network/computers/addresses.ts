@@ -1,0 +1,100 @@
+/** The home node tells the account's other computers its addresses, so that they show the right links and can dial it. */
+import { isDeepStrictEqual } from 'node:util'
+import { z } from 'zod'
+import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
+import { defineCollection } from '../../base/records/index.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { isLoopbackUrl } from '../../contract/loopback-url.ts'
+import { parsePeerUrl, peerUrlOf } from '../../contract/peer-url.ts'
+import type { TransportHost } from '../delivery/index.ts'
+import type { PeerHost } from '../p2p/index.ts'
+import type { Tunnel } from '../tunnel/index.ts'
+
+const PAUSE_MS = 1000
+const MAX_PEER_ADDRESSES = 8
+
+const addressesSchema = z.object({
+  links: z.url().nullable(),
+  profile: z.url().nullable(),
+  /** For sync. These never enter a card or a link. */
+  web: z.array(z.url({ protocol: /^https$/ })).max(4),
+  peer: z.string().refine(parsePeerUrl).nullable(),
+})
+type Addresses = z.output<typeof addressesSchema>
+/** By instance. A record stays while another computer stands in. Nodes up to 0.6.0 write none. */
+export const homeAddresses = defineCollection({ name: 'computers.addresses', schema: addressesSchema })
+
+interface AddressDeps {
+  delivery: Pick<
+    TransportHost,
+    'holdsHomeRole' | 'onCard' | 'onNetworkChange' | 'otherComputers' | 'otherNodes' | 'profileUrl' | 'publicUrl'
+  >
+  tunnel: Pick<Tunnel, 'status'>
+  host: Pick<PeerHost, 'id' | 'settled'>
+  /** `url`: where to sync with that node unless the user has added it. */
+  setRoutes(account: Did, routes: readonly { instance: Did; web: readonly string[]; url: string | undefined }[]): Promise<void>
+}
+
+export function createHomeAddresses(
+  context: ContextWith<'accounts' | 'config' | 'host' | 'instance' | 'onCommit' | 'records' | 'scheduler'>,
+  { delivery, tunnel, host, setRoutes }: AddressDeps,
+): FeatureHooks {
+  const { config, instance, records } = context
+  const tasks = context.scheduler.scope('sharing addresses with your other computers')
+  let phase: 'created' | 'syncing' | 'running' = 'created'
+
+  async function own(account: Did): Promise<Addresses> {
+    const { url, traits } = tunnel.status()
+    // Sync relies on TLS alone, so a provider that ends TLS would read the whole library.
+    const web = [config.publicUrl, traits?.readers === 'nobody' ? url : undefined]
+    const all = (await delivery.otherComputers(account)).length > 0 ? ((await host.settled())?.addresses() ?? []) : []
+    const direct = all.flatMap((address) => /^(\/ip4\/[\d.]+\/tcp\/\d+)\/p2p\/\w+$/.exec(address)?.[1] ?? [])
+    return {
+      links: delivery.publicUrl() ?? null,
+      profile: delivery.profileUrl() ?? null,
+      web: web.flatMap((one) => (one?.startsWith('https:') && !isLoopbackUrl(one) ? one : [])),
+      peer: direct.length > 0 ? peerUrlOf(host.id, direct.sort().slice(0, MAX_PEER_ADDRESSES)) : null,
+    }
+  }
+  async function publish(account: Did): Promise<void> {
+    if ((await delivery.otherNodes(account)).length === 0 || !(await delivery.holdsHomeRole(account))) return
+    const current = await own(account)
+    const stored = await records(account).get(homeAddresses, instance.did)
+    const isEmpty = current.web.length === 0 && !current.peer && (!current.links || isLoopbackUrl(current.links))
+    if (stored ? isDeepStrictEqual(stored, current) : isEmpty) return
+    await records(account).update((batch) => batch.put(homeAddresses, instance.did, current))
+  }
+  async function follow(account: Did): Promise<void> {
+    const computers = await delivery.otherComputers(account)
+    const routes = (await records(account).all(homeAddresses)).map(({ key, value: { web, peer } }) => {
+      // A node that listens is reached over libp2p by the computer that it has added.
+      const url = web[0] ?? (phase === 'syncing' && peer ? peer : undefined)
+      return { instance: key as Did, web, url: computers.some((one) => one.instance === key) ? url : undefined }
+    })
+    await setRoutes(account, routes)
+  }
+
+  function review(account: Did, delay = PAUSE_MS): void {
+    if (phase === 'created') return
+    tasks.soon(account, delay, async () => {
+      if (!context.accounts().some(({ did }) => did === account)) return
+      // A hosted user could otherwise have this node probe the operator's network.
+      if (account === context.host.first) await follow(account)
+      if (phase === 'running') await publish(account).catch(ignoreErrors())
+    })
+  }
+  function begin(given: typeof phase): void {
+    if (config.databaseUrl === undefined) phase = given
+    for (const { did } of context.accounts()) review(did, 0)
+  }
+  delivery.onCard(({ account }) => review(account))
+  delivery.onNetworkChange(() => {
+    for (const { did } of context.accounts()) review(did)
+  })
+  context.onCommit((id, contentOnly, changes) => {
+    const account = !contentOnly && !changes && context.accounts().find((open) => open.id === id)
+    if (account) review(account.did)
+  })
+  return { start: () => begin('running'), startSync: () => begin('syncing'), stop: tasks.stop }
+}
