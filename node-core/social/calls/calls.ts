@@ -168,8 +168,9 @@ export function createCalls(
     return null
   })
 
-  async function offer(account: Did, { peer, sdp, kind, file = null, id = newId() }: InputOf<'calls.offer'>): Promise<void> {
+  async function offer(account: Did, { peer, sdp, kind, file: offered, id = newId() }: InputOf<'calls.offer'>): Promise<void> {
     assertAllowed()
+    const file = offered ?? null
     if (peer === account) throw new VivimError('bad-request', 'You cannot call yourself.')
     if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request', 'file goes with the kind “file” only.')
     if (await people.isBlocked(account, peer)) throw new VivimError('forbidden', 'Unblock this person first.')

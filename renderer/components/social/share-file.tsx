@@ -13,7 +13,7 @@ import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { Modal } from '../overlays/modal.tsx'
-import { downloadBlob } from '../save-file.ts'
+import { ShareSheetButton, savePage } from '../share-sheet.tsx'
 import { Checkbox, Field, Pending } from './controls.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { useReview } from './review/use-review.ts'
@@ -66,13 +66,16 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const [withInvite, setWithInvite] = useState(false)
   const [encrypt, setEncrypt] = useState(false)
   const [passphrase, setPassphrase] = useState('')
-  const [saved, setSaved] = useState<string>()
+  const [saved, setSaved] = useState<File>()
+  // A file that was made before a further redaction or a passphrase must not be offered.
+  const choices = JSON.stringify([source, withInvite, encrypt, passphrase])
+  const [savedFor, setSavedFor] = useState('')
   const previewed = useThrottled(source, 400)
   const preview = usePreview('share-file-preview', shares['shares.preview'], previewed)
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
   const ready = preview.isReady && previewed === source && !tooShort
   const save: Action = async (call) => {
-    const { name, html } = await call(shares['shares.file'], {
+    const page = await call(shares['shares.file'], {
       ...source,
       digest: preview.data?.digest,
       nameModel: preview.nameModel,
@@ -81,8 +84,8 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
       withInvite: withName && withInvite,
       language: fileLanguages.find((language) => locale.startsWith(language)),
     })
-    downloadBlob(new Blob([html], { type: 'application/octet-stream' }), name)
-    setSaved(name)
+    setSaved(savePage(page))
+    setSavedFor(choices)
   }
   function toggleEncryption(on: boolean): void {
     setEncrypt(on)
@@ -100,10 +103,11 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
       policy={{ link: true }}
       isWide
       notice={!preview.isSuccess && <Pending error={preview.error} />}
-      hint={saved ? <b>{text('file.saved', { name: saved })}</b> : text('file.permanent')}
+      hint={saved ? <b>{text('file.saved', { name: saved.name })}</b> : text('file.permanent')}
       actions={
         <>
           {saved && <Button onClick={close}>{text('app.done')}</Button>}
+          {saved && savedFor === choices && <ShareSheetButton files={[saved]} />}
           <SendButton review={review} isExposed disabled={!ready} label={text('file.save')} action={save} />
         </>
       }

@@ -18,7 +18,7 @@ import { ConnectOverInternet, useNetworkStatus } from '../../screens/network/con
 import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
 import { useLatch } from '../hooks/use-latch.ts'
-import { downloadBlob } from '../save-file.ts'
+import { ShareSheetButton, savePage } from '../share-sheet.tsx'
 import { ActionButton, Fold, Select } from './controls.tsx'
 import { PhoneInvite } from './delta-chat/phone-invite.tsx'
 import type { InviteChoice } from './share-draft.ts'
@@ -93,13 +93,12 @@ export function useLacksAddress(enabled: boolean): boolean {
 export function SendShareInvite({ share, invite }: { share: Share; invite: NonNullable<SentShare['invite']> }) {
   const text = useText()
   const { locale, formatDate } = useIntl()
-  const [saved, setSaved] = useState<string>()
+  const [saved, setSaved] = useState<File>()
   const usedBy = useRead(invites['invites.list'], {}).data?.items.find(({ id }) => id === invite.id)?.usedBy
   const save: Action = async (call) => {
     const language = fileLanguages.find((one) => locale.startsWith(one))
-    const { name, html } = await call(shareInvites['shares.invite-file'], { link: invite.link, language })
-    downloadBlob(new Blob([html], { type: 'application/octet-stream' }), name)
-    setSaved(name)
+    const page = await call(shareInvites['shares.invite-file'], { link: invite.link, language })
+    setSaved(savePage(page))
   }
   if (usedBy) return <p role="status">{text('friends.progress.connected', { name: usedBy.name })}</p>
   const hasFile = share.state === 'active' && share.policy.maxViews === null
@@ -110,7 +109,8 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
           <p>{text('friends.share.file.about')}</p>
           <div className={css.row}>
             <ActionButton kind="primary" data-autofocus label={text('file.save')} action={save} />
-            <span role="status">{saved && text('file.saved', { name: saved })}</span>
+            {saved && <ShareSheetButton files={[saved]} />}
+            <span role="status">{saved && text('file.saved', { name: saved.name })}</span>
           </div>
         </>
       ) : (

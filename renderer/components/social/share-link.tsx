@@ -9,6 +9,7 @@ import { useTunnel, useWebAddress } from '../../queries/web-address.ts'
 import { useWebAddressDialog } from '../../screens/network/web-address/use-dialog.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { Notice } from '../notice.tsx'
+import { ShareSheetButton } from '../share-sheet.tsx'
 import { Field, Fold } from './controls.tsx'
 import { ShareAsFile } from './share-file.tsx'
 import css from './social.module.css'
@@ -47,8 +48,9 @@ export function ShareLink({ share }: { share: Share }) {
   const field = link && (
     <>
       <Field label={text('social.audience.link')} readOnly value={link} onFocus={(event) => event.target.select()} />
-      <div>
+      <div className={css.row}>
         <CopyButton content={link} wide />
+        {share.reachable && <ShareSheetButton url={link} />}
       </div>
     </>
   )

@@ -58,6 +58,7 @@ function Shared({ id, fetch }: { id: string; fetch: Fetch }) {
   useEffect(() => {
     document.title = `${title} · VIVIM`
   }, [title])
+  if (isVivimError(error, 'peer-unreachable')) return <h1>{text('repair.link.later')}</h1>
   if (!data) return isVivimError(error, 'not-found') ? <h1>{text('social.link.gone')}</h1> : <Pending error={error} />
   const { content, files, author, published } = data
   return (

@@ -1,5 +1,6 @@
 import { computers } from '../../../node-core/contract/api/computers.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useCapability } from '../../app/session/session-context.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Checkbox } from '../../components/social/controls.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
@@ -17,23 +18,36 @@ export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
   ))
 }
 
-/** What the account's other computers have confirmed, and whether this one takes over from them by itself. */
+/** What the account's other computers have confirmed, which one is the preferred home, and whether this one takes over. */
 export function OtherComputers() {
   const text = useText()
   const items = useOtherComputers()
-  const remembered = useRead(computers['computers.home'], {}).data?.remembered ?? false
+  const { remembered = false, preferred } = useRead(computers['computers.home'], {}).data ?? {}
+  const mayChange = useCapability('admin')
+  const prefer = useWrite(computers['computers.prefer'], { onSuccess: useReload('social') })
   const action = useWrite(computers['computers.remember'], { onSuccess: useReload('social') })
   const [pending, save] = usePendingValue(action)
   if (items.length === 0) return null
+  if (!mayChange) return <ComputerStates items={items} />
+  const error = action.error ?? prefer.error
   return (
     <>
       <ComputerStates items={items} />
       <Checkbox
-        label={text('repair.home.always')}
-        checked={pending?.remembered ?? remembered}
-        onChange={({ target }) => save({ remembered: target.checked })}
+        label={
+          preferred && !preferred.here ? text('repair.home.prefer.other', { name: preferred.name }) : text('repair.home.prefer')
+        }
+        checked={Boolean(preferred)}
+        onChange={({ target }) => prefer.mutate(target.checked ? {} : { device: null })}
       />
-      {action.error && <p role="alert">{errorText(action.error, text)}</p>}
+      {!preferred?.here && (
+        <Checkbox
+          label={text('repair.home.always')}
+          checked={pending?.remembered ?? remembered}
+          onChange={({ target }) => save({ remembered: target.checked })}
+        />
+      )}
+      {error && <p role="alert">{errorText(error, text)}</p>}
     </>
   )
 }

@@ -7,6 +7,7 @@ import type { PhoneLink } from '../../../node-core/contract/api/social/delta-cha
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { ShareSheetButton } from '../../components/share-sheet.tsx'
 import { ActionButton, Fold, Form, Pending, Select } from '../../components/social/controls.tsx'
 import { PhoneInvite } from '../../components/social/delta-chat/phone-invite.tsx'
 import css from '../../components/social/social.module.css'
@@ -129,8 +130,9 @@ function InviteLink({
       {hasCode && <QrCode content={link} label={text('friends.invite.qr')} />}
       <div className={css.stack}>
         <code dir="ltr">{link}</code>
-        <div>
+        <div className={css.row}>
           <CopyButton content={message} what={text('friends.invite.copy')} kind={isMain ? 'primary' : 'plain'} wide />
+          <ShareSheetButton text={message} />
         </div>
       </div>
     </div>

@@ -90,7 +90,7 @@ export function startComputerWorld(images: readonly Image[] = [], names = NAMES)
       return result as T
     },
     /** Authorizes a new computer on `first`, which must be running, and copies the log to it. */
-    async addComputer(first: Machine, name: string): Promise<Machine> {
+    async addComputer(first: Machine, name: string, allowed = [...capabilities]): Promise<Machine> {
       const { did, call, node } = first
       if (!node) throw new Error(`${first.name} is off.`)
       const keys = freshKeys(random)
@@ -100,7 +100,7 @@ export function startComputerWorld(images: readonly Image[] = [], names = NAMES)
         ...device,
         device: keys.device,
         encryption,
-        capabilities: [...capabilities],
+        capabilities: allowed,
       })
       const image = { directory: mkdtempSync(join(folder, name)), keychain: new MemoryKeychain(), time: now, did }
       {
