@@ -12,7 +12,7 @@ export const releaseGroups = {
     sources: /^(node-core\/(social\/delta-chat|(network|adapters)\/mail)|tests\/kit\/mail)\//,
   },
   'mail': {
-    tests: /^network\/(mail|delivery|two-computer|\w+-visits)/,
+    tests: /^network\/(mail|delivery|two-computer|preferred-home|\w+-visits)/,
     sources: /^(node-core\/(network\/(delivery|mail|computers)|adapters\/mail|social\/(invites|reconcile))|tests\/kit\/mail)\//,
   },
   'network': {

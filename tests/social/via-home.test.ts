@@ -48,7 +48,7 @@ it('calls from the laptop', () => talk(laptop, bo))
 it('tells a link that it cannot serve from one that was revoked', async () => {
   const { id: share } = await laptop.call('shares.create', { comment: 'Hi', policy: { link: true } })
   const status = async () => (await fetch(`${laptop.url}/s/${share}/package`)).status
-  expect(await status()).toBe(503)
+  expect(await status()).toBe(421)
   await laptop.call('shares.revoke', { share })
   expect(await status()).toBe(404)
 })

@@ -18,7 +18,16 @@ import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { DAMAGED, DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, NOT_SYNCED, SESSIONS_CLOSED, type ToolResult } from './results.ts'
+import {
+  DAMAGED,
+  DISK_FULL,
+  DOWNLOAD_CLOSED,
+  NOT_CURRENT,
+  NOT_KEPT,
+  NOT_SYNCED,
+  SESSIONS_CLOSED,
+  type ToolResult,
+} from './results.ts'
 import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
@@ -66,7 +75,19 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
-  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, isDamaged, isIncomplete, apiOf }: AssistantDeps,
+  {
+    tokens,
+    connectors,
+    sessions,
+    groupsOf,
+    detailOf,
+    scopeOf,
+    catchUp: importNewest,
+    retrying,
+    isDamaged,
+    isIncomplete,
+    apiOf,
+  }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',

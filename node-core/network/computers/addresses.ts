@@ -25,6 +25,15 @@ type Addresses = z.output<typeof addressesSchema>
 /** By instance. A record stays while another computer stands in. Nodes up to 0.6.0 write none. */
 export const homeAddresses = defineCollection({ name: 'computers.addresses', schema: addressesSchema })
 
+/** Sync relies on TLS alone, so a tunnel provider that ends TLS would read the whole library. */
+export const syncOrigins = (
+  publicUrl: string | undefined,
+  { url, traits }: Pick<ReturnType<Tunnel['status']>, 'url' | 'traits'>,
+): string[] =>
+  [publicUrl, traits?.readers === 'nobody' ? url : undefined].flatMap((one) =>
+    one?.startsWith('https:') && !isLoopbackUrl(one) ? one : [],
+  )
+
 interface AddressDeps {
   delivery: Pick<
     TransportHost,
@@ -45,15 +54,12 @@ export function createHomeAddresses(
   let phase: 'created' | 'syncing' | 'running' = 'created'
 
   async function own(account: Did): Promise<Addresses> {
-    const { url, traits } = tunnel.status()
-    // Sync relies on TLS alone, so a provider that ends TLS would read the whole library.
-    const web = [config.publicUrl, traits?.readers === 'nobody' ? url : undefined]
     const all = (await delivery.otherComputers(account)).length > 0 ? ((await host.settled())?.addresses() ?? []) : []
     const direct = all.flatMap((address) => /^(\/ip4\/[\d.]+\/tcp\/\d+)\/p2p\/\w+$/.exec(address)?.[1] ?? [])
     return {
       links: delivery.publicUrl() ?? null,
       profile: delivery.profileUrl() ?? null,
-      web: web.flatMap((one) => (one?.startsWith('https:') && !isLoopbackUrl(one) ? one : [])),
+      web: syncOrigins(config.publicUrl, tunnel.status()),
       peer: direct.length > 0 ? peerUrlOf(host.id, direct.sort().slice(0, MAX_PEER_ADDRESSES)) : null,
     }
   }

@@ -83,7 +83,7 @@ export const linkRoutes =
         if (isHome) return did
         const access = await loadAccess(deps, did, id)
         if (access?.share.policy.link && decide(access.facts, { hasLink: true }, 'view').allowed)
-          throw new VivimError('unavailable', 'This node cannot serve the link now. Try again later.')
+          throw new VivimError('not-home', 'This node cannot serve the link now. Try again later.')
       }
       throw new VivimError('not-found')
     }
