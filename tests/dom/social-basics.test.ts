@@ -87,6 +87,7 @@ it('joins a circle whose invite is pasted into the field for names', async () =>
   await openApp(bea, '/people')
   await fill(screen.findByRole('combobox'), `Join us: ${(await ada.call('invites.create', { circle })).link}`)
   await press('Accept invite')
+  await shows('Open their circle “Benchmarks”')
   await expect.poll(async () => (await bea.call('circles.list', {})).items).toMatchObject([{ id: circle, state: 'active' }])
 })
 

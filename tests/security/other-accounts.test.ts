@@ -38,7 +38,7 @@ const otherFields = new Set(
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
   approve number messages retoldBy meaning tailnet level use cards known with highlight backup total
-  approved muted notices phone assistant document ask
+  author approved muted notices phone assistant document ask
   stream subscription route input place pictures site stopped discardProfile merge all
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
@@ -386,6 +386,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
   }
   const cases = Object.entries<Method>(api).flatMap(([name, method]) => {
     if (method.callers !== 'session' || !isSocial(name, method)) return []
+    // These are about other accounts' public posts. See recent-posts.test.ts and moderation.test.ts.
+    if (name === 'feed.fetch-recent' || name === 'reports.take-down') return []
     const input = Object.entries(method.input.shape).flatMap(([field, schema]) => {
       if (field in theirs) return [[field, theirs[field]]]
       return schema.safeParse(undefined).success ? [] : [[field, rest[field]]]

@@ -74,7 +74,7 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
     const before = await deps.withPost(account, post.id, async () => {
       const entry = await timeline.get(account, post.id)
       if (!entry && !(await posts.isStale(account, post)))
-        await timeline.put(account, { post, at: Math.min(post.published, deps.context.clock.now()) })
+        await timeline.put(account, { post, browsed: true, at: Math.min(post.published, deps.context.clock.now()) })
       return entry?.post
     })
     if (before && before.revision < post.revision) await posts.put(account, { ...before, ...post })

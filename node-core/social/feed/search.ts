@@ -18,7 +18,7 @@ export function feedSearchSources(deps: FeedDeps): PostSource[] {
   const posts: PostSource<TimelineEntry> = {
     kind: 'post',
     collection: loggedPosts,
-    async document(account, { post, at }, isCached) {
+    async document(account, { post, at, browsed }, isCached) {
       const { id, author, revision, circle, expires, limited, content } = post
       // The cache's limits bound the index too, as long as it holds only what the cache does.
       const whole = isCached ? content : await storedContent(deps, account, post)
@@ -32,7 +32,7 @@ export function feedSearchSources(deps: FeedDeps): PostSource[] {
         ...(content.quote && { quotes: content.quote.id }),
         isReusable: author === account || (post.permissions.save && !limited),
         isSuggestible:
-          author !== account && !limited && !content.warning && (content.units.length > 0 || post.truncated === true),
+          author !== account && !browsed && !limited && !content.warning && (content.units.length > 0 || post.truncated === true),
       }
       return { facts, content: whole ?? content, partial: !whole }
     },

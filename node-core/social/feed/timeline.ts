@@ -22,6 +22,8 @@ const entry = z.object({
   at: time,
   /** When someone else's post came from its author. By mail, that can be days after `at`. */
   arrived: time.optional(),
+  /** Fetched to fill a profile, so it is never suggested elsewhere. */
+  browsed: z.boolean().optional(),
   /** People who reshared the post to this account. */
   via: z.array(z.string()).optional(),
   /** How far the post was read, while it has new turns. */

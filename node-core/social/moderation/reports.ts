@@ -88,7 +88,7 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
       const { items, next } = await reports.list(account, page)
       return { items: await Array.fromAsync(items, withTakedowns), next }
     },
-    async 'reports.take-down'({ post, account: author, reason }, { account }) {
+    async 'reports.take-down'({ post, author, reason }, { account }) {
       if (account !== deps.context.host.first) throw new VivimError('forbidden', 'Only the operator can take a post down.')
       const id = postIdIn(post)
       if (!id) throw notOnWeb()

@@ -1,4 +1,5 @@
 /** The progress of invites that the user has accepted. */
+
 import { useState } from 'react'
 import { Link } from 'wouter'
 import { type FriendConnection, invites } from '../../../node-core/contract/api/social/invites.ts'
@@ -8,6 +9,7 @@ import { ActionButton } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useJoinedCircles } from '../../queries/circles.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useItems } from '../../queries/social.ts'
 
@@ -44,6 +46,7 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
   const text = useText()
   const { id, person, state, error, oneWay, mailed, asked } = connection
   const trouble = useOwnTrouble(state === 'waiting' && !mailed)
+  const circles = useJoinedCircles()?.filter(({ owner }) => state === 'connected' && owner.id === id)
   const wait = mailed ? 'mailed' : trouble ? 'held-up' : 'waiting'
   return (
     <div className={css.row}>
@@ -67,6 +70,11 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
           {text('friends.progress.open')}
         </Link>
       )}
+      {circles?.map((circle) => (
+        <Link key={circle.id} href={`/circles/${circle.id}`} onClick={() => onLeave?.()}>
+          {text('posts.invite.circle', { name: circle.name })}
+        </Link>
+      ))}
       {(state === 'waiting' || state === 'failed') && (
         <ActionButton
           kind="quiet"

@@ -24,7 +24,7 @@ export function ReportCard({ report: { id, from, about, comment, time, posts, re
       </p>
       {comment && <p dir="auto">{comment}</p>}
       {reported.map((post) => (
-        <Reported key={post.id} post={post} account={asDid(about.id)} />
+        <Reported key={post.id} post={post} author={asDid(about.id)} />
       ))}
       {[...new Set(missing)].map((given) => (
         <p key={given} className={own.copy}>
@@ -35,7 +35,7 @@ export function ReportCard({ report: { id, from, about, comment, time, posts, re
   )
 }
 
-function Reported({ post, account }: { post: ReportedPost; account: Did | undefined }) {
+function Reported({ post, author }: { post: ReportedPost; author: Did | undefined }) {
   const text = useText()
   const notes = [
     text(post.text === undefined ? 'posts.report.withheld' : post.public ? 'posts.report.public' : 'posts.report.included'),
@@ -58,13 +58,13 @@ function Reported({ post, account }: { post: ReportedPost; account: Did | undefi
           {post.text}
         </p>
       )}
-      {post.removable && <TakeDown post={post.id} account={account} />}
+      {post.removable && <TakeDown post={post.id} author={author} />}
     </>
   )
 }
 
 /** Without `post` it asks for an address, because a complaint about a link usually comes from outside VIVIM. */
-export function TakeDown({ post, account }: { post?: string; account?: Did | undefined }) {
+export function TakeDown({ post, author }: { post?: string; author?: Did | undefined }) {
   const text = useText()
   const toast = useToast()
   const [isOpen, setOpen] = useState(false)
@@ -77,7 +77,7 @@ export function TakeDown({ post, account }: { post?: string; account?: Did | und
           <Form
             submit={text('posts.takedown')}
             action={async (call, field) => {
-              await call(reports['reports.take-down'], { post: post ?? field('post'), account, reason: field('reason') })
+              await call(reports['reports.take-down'], { post: post ?? field('post'), author, reason: field('reason') })
               toast({ words: text('posts.takedown.done') })
               setOpen(false)
             }}

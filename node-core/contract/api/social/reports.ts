@@ -78,7 +78,7 @@ export const reports = defineMethods({
     summary: 'Revokes a hosted account’s public post, public reply or link, and tells its author. For the operator.',
     input: z.strictObject({
       post: z.string().trim().min(1).max(2048).describe('Its id or its web address.'),
-      account: did.optional().describe('Its author. Needed only for a reply, in a cluster.'),
+      author: did.optional().describe('Needed only for a reply, in a cluster.'),
       reason: z.string().trim().max(MAX_REASON_LENGTH).default('').describe('Shown to the author.'),
     }),
     output: z.object({ id: postId }),
