@@ -165,4 +165,12 @@ describe('a node in the local network', () => {
     node = await machine.serve(['--port', port])
     await expect(phone.open(plain())).rejects.toThrow(/ERR_CONNECTION_REFUSED/)
   })
+
+  it('says how to get HTTPS when a sign-in link is opened over plain HTTP', async () => {
+    await node.stop()
+    node = await machine.serve(['--port', port, '--host', '0.0.0.0'])
+    const page = await phone.open(`${plain()}/${new URL(node.link).hash}`)
+    await page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor()
+    expect(await page.getByRole('main').textContent()).toContain('vivim tls setup')
+  })
 })

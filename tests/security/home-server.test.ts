@@ -14,6 +14,7 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { SessionId } from '../../node-core/contract/method.ts'
 import { listenForJoin } from '../../node-core/http/join-page.ts'
 import { freePort } from '../../resources/cluster/service.ts'
+import { until } from '../kit/mail/nodes.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
@@ -31,7 +32,7 @@ beforeAll(async () => {
     settings: { homeServer: `127.0.0.1:${port}`, host: '127.0.0.1', port },
     prepare: pairedWith(laptop, { name: 'NAS', kind: 'server' }),
   })
-  await expect.poll(listed, { timeout: 60_000 }).toHaveLength(1)
+  await until(async () => (await listed()).length === 1)
 })
 afterAll(async () => {
   await Promise.all([laptop.close(), server.close()])

@@ -79,9 +79,9 @@ it('serves a phone from a pasted Compose file while the laptop is off, also afte
   await goTo(screen, 'Feed')
   await screen.getByText('While the laptop is off').first().waitFor()
   await goTo(screen, 'Library')
-  await screen.getByRole('link', { name: TITLE }).first().click()
+  await screen.getByRole('main').getByRole('link', { name: TITLE }).first().click()
   await press(screen, 'Share')
-  await screen.getByRole('dialog').getByText('Bakers').first().click()
+  await screen.getByRole('dialog').getByRole('checkbox', { name: 'Bakers' }).first().press('Space')
   await press(screen.getByRole('dialog'), 'Share')
   await soon(async () => JSON.stringify(await friend.call('feed.list', {}))).toContain(TITLE)
 
@@ -101,8 +101,8 @@ it('serves a phone from a pasted Compose file while the laptop is off, also afte
   for (const text of ['While the laptop is off', 'While both are off', 'From the stand-in', 'After the outage'])
     await soon(async () => {
       // The feed holds back posts that arrive while it is open.
-      for (const button of await screen.getByRole('button', { name: /new post/i }).all()) await button.click()
-      return await screen.getByRole('feed').getByText(text).count()
+      for (const button of await screen.getByRole('button', { name: /^\d+ new post/ }).all()) await button.click()
+      return await screen.getByRole('main').getByText(text).count()
     }).toBe(1)
   expect(server.log()).not.toMatch(/#link=|vivim:\/\/pair/)
 })
