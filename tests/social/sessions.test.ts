@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { DAY, MINUTE } from '../../node-core/contract/durations.ts'
+import { idleTimers } from '../kit/nodes/idle-timers.ts'
 import { makeRepository, makeWorktree } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession, importFile } from '../kit/social/sessions.ts'
@@ -15,7 +16,7 @@ let home: string
 let node: SocialNode
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'vivim-sessions-'))
-  node = await socialNode({ home })
+  node = await socialNode({ home, after: idleTimers().after })
 })
 afterAll(async () => {
   await node.close()

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { idleTimers } from '../kit/nodes/idle-timers.ts'
 import { makeRepository } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession, importFile } from '../kit/social/sessions.ts'
@@ -14,7 +15,7 @@ let home: string
 let node: SocialNode
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'vivim-summary-'))
-  node = await socialNode({ home })
+  node = await socialNode({ home, after: idleTimers().after })
 })
 afterAll(async () => {
   await node.close()

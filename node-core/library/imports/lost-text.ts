@@ -22,8 +22,9 @@ function isSentence(line: string): boolean {
 
 /** A line's first and last letters, which survive the removal of a label, a quotation mark or a citation. */
 function endsOf(line: string): [string, string] {
-  const letters = (text: string): string => text.replace(/\P{L}/gu, '')
-  return [letters(line.slice(0, 120)).slice(0, 20), letters(line.slice(-120)).slice(-20)]
+  const letters = (text: string): string => text.replace(/\P{L}+/gu, '')
+  const start = letters(line.slice(0, 120))
+  return [start.slice(0, 20), (line.length > 120 ? letters(line.slice(-120)) : start).slice(-20)]
 }
 
 /** Claude Code logs a copy of each request to the model. */
@@ -80,12 +81,13 @@ function textLost({ messages }: Conversation, sourceText: string | undefined): I
     lines.flatMap((text, index) => (text.length < MIN_SENTENCE_LENGTH ? [] : { text, line: index + 1, message: at })),
   )
   const sizeOfLost = (): number => lost.reduce((sum, { text }) => sum + text.length, 0)
-  // Nearly every line is kept as it is, so the slow comparison by ends is rarely needed.
+  // Comparing by ends is slow, and lines that are kept as they are do not need it.
   const lines = placedLines(messages)
   lost = lost.filter(({ text }) => !lines.has(text) && isSentence(text))
   if (sizeOfLost() < much) return undefined
-  const ends = new Set(lines.values().flatMap(endsOf))
-  lost = lost.filter(({ text }) => !endsOf(text).some((end) => ends.has(end)))
+  const unplaced = new Set(lost.flatMap(({ text }) => endsOf(text)))
+  for (const line of lines) for (const end of endsOf(line)) unplaced.delete(end)
+  lost = lost.filter(({ text }) => endsOf(text).every((end) => unplaced.has(end)))
   const [first, characters] = [lost[0], sizeOfLost()]
   if (!first || characters < much) return undefined
   const [{ line, message }, example] = [first, exampleOf(first.text)]

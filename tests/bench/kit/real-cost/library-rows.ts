@@ -11,7 +11,7 @@ import { quiet } from '../stored.ts'
 import { afterIdleWork, cpuMs, kept, type Measure, type RealNode, start } from './nodes.ts'
 
 const QUERIES = 15
-const IMPORTED_SESSIONS = 60
+const IMPORTED_SESSIONS = 40
 
 /** Smallest first. */
 export const sessionFiles = (folder: string): string[] =>
