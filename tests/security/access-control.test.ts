@@ -493,6 +493,7 @@ const special: Record<string, Record<string, unknown>> = {
     auth: 'A'.repeat(22),
     titles: { message: 'a', call: 'b', reply: 'c' },
   },
+  'circles.set-notifications': { level: 'none' },
   'chats.file': { message: id },
   'chats.react': { message: id, emoji: '👍' },
   'chats.edit': { message: id },

@@ -13,7 +13,7 @@ import type { Joining } from './joining.ts'
 import { circlePins, type PinList, pinsStatement, statement } from './messages.ts'
 import { readersIn } from './roster.ts'
 import { can, findMember, type StoredCircle } from './rules.ts'
-import { type CirclesDeps, circles, joinedCircle, ownedCircle, pinLists, pinRank } from './store.ts'
+import { type CirclesDeps, circles, isFromBackup, joinedCircle, ownedCircle, pinLists, pinRank } from './store.ts'
 import type { Circles } from './types.ts'
 
 type Delivery = CirclesDeps['delivery']
@@ -49,7 +49,7 @@ export async function takePins(
 
 export function createPins(
   context: ContextWith<'clock' | 'records'>,
-  { delivery, reconcile }: CirclesDeps,
+  { delivery, membership, reconcile }: CirclesDeps,
   joining: Joining,
 ): Pick<Circles, 'changePins' | 'pins'> {
   const { records, clock } = context
@@ -63,7 +63,10 @@ export function createPins(
     for (const list of await listsOf(account)) {
       const circle = await joinedCircle(records(account), account, list.circle)
       if (!circle || !can(findMember(circle, peer), 'view')) continue
-      if ((await delivery.sendGate.verdict(account, circle.id, peer)) === 'send') shared.push({ circle, rank: pinRank(list) })
+      const verdict = await delivery.sendGate.verdict(account, circle.id, peer)
+      // Like the posts that they name, pins are passed on after an absence, but not to a list from a backup.
+      if (verdict === 'send' || (verdict === 'wait' && !isFromBackup(membership, account, circle.id)))
+        shared.push({ circle, rank: pinRank(list) })
     }
     return shared.slice(0, MAX_SUBJECTS)
   }
