@@ -117,8 +117,9 @@ it('merges the library of a computer that has saved its own recovery sheet', asy
   await button(page, 'Show recovery phrase').click()
   await expect.poll(() => app.drive.dialogs()).toHaveLength(1)
   await app.drive.answerNextDialog({ canceled: false, filePath })
-  await app.drive.answerDialog({ response: 1 })
+  await app.drive.answerDialog({ response: 2 })
   await page.getByText('You have confirmed your recovery phrase.').waitFor()
+  expect((await app.drive.records()).filter(({ what }) => what === 'shell.openPath')).toHaveLength(1)
   expect(await readFile(filePath, 'utf8')).toMatch(/24\. [a-z]+\n.*vivim restore/s)
   expect(await axeFindings(page)).toEqual([])
 

@@ -3,6 +3,7 @@
 import { mkdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
+import { openChain } from '../../node-core/account/backup/chain.ts'
 import { systemRandom as random, systemClock } from '../../node-core/adapters/clock.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { DAY } from '../../node-core/contract/durations.ts'
@@ -54,6 +55,13 @@ it('keeps problems across a restart, until there is evidence against them', asyn
   await node.call('backups.run', {})
   await node.context.problems.clear(node.did, 'import-stopped')
   expect(await kinds()).toEqual([])
+})
+
+it('finds the newest backup from the disk’s top folder, beside an older one that was made by hand', async () => {
+  await node.call('backups.create', { path: join(home, 'Dropbox', 'old.backup') })
+  await node.call('backups.run', {})
+  await using chain = await openChain(join(home, 'Dropbox'), phrase)
+  expect(chain.newest.path).toContain(backups)
 })
 
 it('tells an agent in one line, without the folder, that the disk is too full to keep sessions', async () => {

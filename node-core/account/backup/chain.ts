@@ -1,8 +1,10 @@
 /** Opens and verifies a backup chain: a full backup and its increments. */
+
 import { createHash } from 'node:crypto'
 import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isFolder, unlessMissing } from '../../adapters/optional-file.ts'
+import { BACKUP_FOLDER } from '../../contract/api/backups.ts'
 import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
@@ -72,7 +74,10 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
 async function ownBackups(folder: string, phrase: string) {
   const opened: (Pick<Manifest, 'created' | 'damaged'> & { file: string; path: string; base: string | undefined })[] = []
   let fault: unknown = new VivimError('not-found', 'There is no backup in that folder.')
-  for (const [file, path] of await backupsIn(folder)) {
+  // The user may name the disk, in which VIVIM made a folder of its own.
+  const inner = join(folder, BACKUP_FOLDER)
+  const found = [...(await backupsIn(folder)), ...((await isFolder(inner)) ? await backupsIn(inner) : [])]
+  for (const [file, path] of found) {
     try {
       await using one = await openBackup(path, phrase)
       const { created, base } = one.manifest

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync, writeSync } from 'node:fs
 import { dirname } from 'node:path'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { attempt } from '../../contract/attempt.ts'
+import { catalogue, isVivimError } from '../../contract/errors.ts'
 import { standardInput } from '../cli/standard-input.ts'
 import { knownFolder } from '../cli/working-folder.ts'
 import { type Place, signalFiles } from '../client/place.ts'
@@ -24,6 +25,13 @@ async function askNode(place: Place, args: readonly string[], input: object, sig
   const request = commandRequest(place, args, JSON.stringify({ cwd: knownFolder(), ...input }))
   const reply = !isCluster(place) && (await repeatIfLost(async () => forward(await reachNode(place, signal), request, signal)))
   return reply || (await (await import('../cli/run.ts')).runRequest(request, place.programFolder, signal))
+}
+
+function reasonOf(error: unknown): string {
+  // The usual advice names an option, which nobody can give to a hook.
+  if (isVivimError(error, 'passphrase-needed')) return `${catalogue[error.code].title} Run “vivim start” in a terminal.`
+  if (isVivimError(error, 'conflict') && error.detail) return error.detail
+  return error instanceof Error ? error.message : String(error)
 }
 
 export async function runHook(place: Place, args: readonly string[], client: string, signal: AbortSignal): Promise<number> {
@@ -49,7 +57,7 @@ export async function runHook(place: Place, args: readonly string[], client: str
     if (reply.code === 0) attempt(() => rmSync(briefFailure, { force: true }))
     return printReply(reply)
   } catch (error) {
-    record(error instanceof Error ? error.message : String(error))
+    record(reasonOf(error))
     return 0
   } finally {
     clearTimeout(deadline)

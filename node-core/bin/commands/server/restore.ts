@@ -1,5 +1,4 @@
 /** `vivim restore`: restores a backup, and in a terminal sets this computer up again. */
-import { readdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { storeParts } from '../../../account/backup/members.ts'
 import { isFolder, pathExists } from '../../../adapters/optional-file.ts'
@@ -50,7 +49,7 @@ export const restoreCommand = command({
     const isDefault = config.dataDirectory === dataDirectoryOf(undefined, process.env)
     // A copy in another directory should not take over the agents.
     const setsUp = values.yes || (terminal.interactive && !terminal.json && isDefault)
-    const source = await backupsAt(resolve(file))
+    const source = resolve(file)
     const started = Date.now()
     const { isAccountBackup, ...restored } = await restore(context, source, phrase, { merges, setsUp })
     if (!terminal.json) {
@@ -72,7 +71,7 @@ export const restoreCommand = command({
     }
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
     terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')
-    const folder = (await isFolder(source)) ? source : undefined
+    const folder = await backupFolderAt(source)
     const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
     terminal.say('Left to do:')
     for (const step of remaining) terminal.say(`- ${step}`)
@@ -87,10 +86,11 @@ async function hasLibrary(directory: string): Promise<boolean> {
   return (await Promise.all(storeParts.map((name) => pathExists(join(directory, name))))).includes(true)
 }
 
-/** The user may name the disk, in which VIVIM made a folder of its own. */
-async function backupsAt(path: string): Promise<string> {
-  const names = (await isFolder(path)) ? await readdir(path) : []
-  return names.includes(BACKUP_FOLDER) && !names.some((name) => name.endsWith('.backup')) ? join(path, BACKUP_FOLDER) : path
+/** Where later backups would go. Undefined if a single file was restored. */
+async function backupFolderAt(path: string): Promise<string | undefined> {
+  if (!(await isFolder(path))) return undefined
+  const inner = join(path, BACKUP_FOLDER)
+  return (await isFolder(inner)) ? inner : path
 }
 
 async function restore(
