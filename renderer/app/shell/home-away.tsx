@@ -6,12 +6,14 @@ import { errorText, Notice } from '../../components/notice.tsx'
 import { Checkbox } from '../../components/social/controls.tsx'
 import { useAction } from '../../queries/api.ts'
 import { useText } from '../language/language.tsx'
+import { useCapability } from '../session/session-context.tsx'
 import css from './new-devices.module.css'
 
 /** Says that the home node is away, and offers to move its role to this computer. */
 export default function HomeAway({ name }: { name: string }) {
   const text = useText()
   const [remembered, setRemembered] = useState(false)
+  const maySwitch = useCapability('admin')
   const action = useAction()
   const takeOver = (): void =>
     action.mutate(async (call) => {
@@ -22,12 +24,14 @@ export default function HomeAway({ name }: { name: string }) {
     <div className={css.news} role="status">
       <Notice kind="warning">
         <p>{text('repair.home.away', { name })}</p>
-        <div className={css.actions}>
-          <Button disabled={action.isPending} onClick={takeOver}>
-            {text('social.network.home')}
-          </Button>
-          <Checkbox label={text('repair.home.remember')} checked={remembered} onChange={() => setRemembered(!remembered)} />
-        </div>
+        {maySwitch && (
+          <div className={css.actions}>
+            <Button disabled={action.isPending} onClick={takeOver}>
+              {text('social.network.home')}
+            </Button>
+            <Checkbox label={text('repair.home.remember')} checked={remembered} onChange={() => setRemembered(!remembered)} />
+          </div>
+        )}
         {action.error && <p role="alert">{errorText(action.error, text)}</p>}
       </Notice>
     </div>

@@ -7,6 +7,7 @@ import { errorOf } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useCapability } from '../../app/session/session-context.tsx'
 import { errorText, Notice } from '../../components/notice.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
@@ -113,6 +114,7 @@ function Deliveries() {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   const trouble = useOwnTrouble()
+  const maySwitch = useCapability('admin')
   if (!data?.home.device || data.revoked) return null
   const { home, failed, items } = data
   // Only the home node knows which messages are still unsent.
@@ -140,7 +142,7 @@ function Deliveries() {
           <ActionButton label={text('app.again')} action={(call) => call(delivery['delivery.retry'], {})} />
         </div>
       )}
-      {!home.here && (
+      {!home.here && maySwitch && (
         <div>
           <ActionButton label={text('social.network.home')} action={(call) => call(delivery['delivery.set-home'], {})} />
         </div>
