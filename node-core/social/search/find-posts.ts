@@ -1,4 +1,5 @@
 /** Finds one page of posts and replies. */
+
 import { NEAREST_AFTER_EXACT } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
@@ -6,6 +7,7 @@ import type { ScopedCall } from '../../library/conversations/index.ts'
 import { type Query, snippet } from '../../library/search/index.ts'
 import { findWork, splitWorkQuery, type WorkCondition, wordsOf } from '../../text/tools/work.ts'
 import type { Asked, Hit, Page } from './pages.ts'
+import { searchable } from './passages.ts'
 import type { PostIndex } from './post-index.ts'
 import type { PostTexts } from './post-texts.ts'
 import type { IndexedPost } from './source.ts'
@@ -49,7 +51,7 @@ export async function hitOf(
   const [passage, text = ''] = [whole.passages[at], shown[at]]
   if (!passage) return undefined
   const source = work && withWork >= 0 ? work.text : text
-  const { start, corrected, ...piece } = snippet(source.toWellFormed(), query)
+  const { start, corrected, ...piece } = snippet(searchable(passage, source).toWellFormed(), query)
   const offset = passage.start + text.indexOf(source) + start
   const found = piece.marks.map(([from, to]): [number, number] => [offset + from, offset + to])
   const title = withoutSecrets && social.title ? ((await texts.shown(account, thread, true))?.[0] ?? null) : social.title

@@ -12,6 +12,7 @@ export interface Passage {
   role: number
   /** Its first unit. The title and the comment have none. */
   unit?: number
+  isJson?: boolean
 }
 
 export const SEPARATOR = '\n\n'
@@ -36,7 +37,11 @@ export function passagesOf({ title, comment, units }: PostDocument['content']): 
     // A tool's JSON stays alone, so that the check for credentials can parse it.
     const continues = last?.unit !== undefined && last.role === role && !unit.first && role !== documentRoles.toolUse
     if (continues && last.text.length < PASSAGE_LENGTH) last.text += SEPARATOR + text
-    else add({ text, role, unit: at })
+    else add({ text, role, unit: at, isJson: unit.kind === 'tool-call' && /^[{["]/.test(text) })
   }
   return passages
 }
+
+/** A passage's text as it is searched. In JSON, an escaped line break would join the next word. The length stays the same. */
+export const searchable = ({ isJson }: Passage, text: string): string =>
+  isJson ? text.replace(/\\./g, (pair) => ('nrt'.includes(pair.charAt(1)) ? '  ' : pair)) : text

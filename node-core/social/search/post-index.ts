@@ -10,7 +10,7 @@ import type { List, PostQuery, ReadTexts } from '../../library/search/index.ts'
 import type { PostIndexChange, SearchDocument } from '../../ports/documents.ts'
 import type { People } from '../people/index.ts'
 import { createIndexer } from './indexer.ts'
-import type { Passage } from './passages.ts'
+import { type Passage, searchable } from './passages.ts'
 import { type PostText, readPost } from './post-texts.ts'
 import { createRows } from './rows.ts'
 import type { IndexedPost, PostHead, PostSource } from './source.ts'
@@ -55,12 +55,12 @@ const documentsOf = ({ number, time }: PostHead, passages: readonly Passage[]): 
   // A post of files alone needs a number too, because its facts decide where its replies are found.
   (passages.length > 0 ? passages : [{ text: '', start: 0, role: 0 }])
     .filter(({ start }) => start < MAX_TEXT)
-    .map(({ text, start, role }, ordinal) => ({
+    .map((passage, ordinal) => ({
       conversation: number,
       ordinal,
       time: Math.floor(time / 1000),
-      role,
-      text: text.slice(0, MAX_TEXT - start),
+      role: passage.role,
+      text: searchable(passage, passage.text.slice(0, MAX_TEXT - passage.start)),
     }))
 
 export type PostIndex = ReturnType<typeof createPostIndex>

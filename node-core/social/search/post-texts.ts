@@ -5,7 +5,7 @@ import type { Entry } from '../../base/records/index.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { withoutPositions } from '../../text/found-credentials.ts'
-import { type Passage, passagesOf } from './passages.ts'
+import { type Passage, passagesOf, searchable } from './passages.ts'
 import { createPostCredentials } from './post-credentials.ts'
 import type { IndexedPost, PostDocument } from './source.ts'
 
@@ -70,7 +70,9 @@ export function createPostTexts(context: ContextWith<'clock' | 'storage'>) {
       const own = (await credentialsIn(account, post))?.filter(({ at }) => at === ordinal).map((one) => ({ ...one, at: 0 }))
       if (!own?.length) return own && { text: '', redacted: '' }
       const passage = (await textOf(account, post))?.passages[ordinal]
-      return passage && { text: passage.text, redacted: withoutPositions([passage.text], own).join('') }
+      if (!passage) return undefined
+      const redacted = withoutPositions([passage.text], own).join('')
+      return { text: searchable(passage, passage.text), redacted: searchable(passage, redacted) }
     },
   }
 }
