@@ -17,6 +17,7 @@ it('finds a friend’s public and private posts by search on PostgreSQL until th
   for (const policy of [{ public: true }, { people: [bo.did] }])
     shares.push(await ada.call('shares.create', { comment: 'Notes on lichen', policy }))
   await expect.poll(found).toBe(2)
+  expect((await bo.call('storage.get', {})).search).toBeGreaterThan(0)
   for (const { id } of shares) await ada.call('shares.revoke', { share: id })
   await expect.poll(found).toBe(0)
   expect(bo.errors).toEqual([])

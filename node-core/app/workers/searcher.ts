@@ -1,5 +1,7 @@
 /** Runs library searches on a thread that starts with the first search and stays, since starting it takes ten times as long as a search. */
+
 import { Worker } from 'node:worker_threads'
+import { threadEnvironment } from '../../adapters/compile-cache.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FindInput, FindOutput } from '../../library/search/find.ts'
@@ -61,6 +63,7 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
     const worker = new Worker(threadEntry('search-thread'), {
       workerData: data,
       name: 'search',
+      env: threadEnvironment(),
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG },
     })
     const exited = new Promise((resolve) => worker.once('exit', resolve))

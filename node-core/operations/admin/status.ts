@@ -201,8 +201,9 @@ export function statusHandlers(
       const { used, quota } = await rowOf(account)
       const facts = await parts.writer.facts()
       const search = await reader.get<{ bytes: number | null }>(
-        'SELECT sum(bytes) AS bytes FROM search_segment WHERE account = ?',
-        [account.id],
+        `SELECT (SELECT coalesce(sum(bytes), 0) FROM search_segment WHERE account = ?)
+          + (SELECT coalesce(sum(bytes), 0) FROM post_search_segment WHERE account = ?) AS bytes`,
+        [account.id, account.id],
       )
       const [blobs, staging] = await Promise.all([parts.blobs.used(did), parts.stagingBytes(account.id)])
       const index = search?.bytes ?? 0

@@ -53,7 +53,7 @@ function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
         <span className={social.soft}>{text('received.size', { posts, size: formatBytes(bytes, intl) })}</span>
       </span>
       <Button aria-label={`${text('social.remove')}: ${name}`} onClick={() => setAge(AGES[0])}>
-        {text('social.remove')}…
+        {text('social.remove')} …
       </Button>
       {age !== undefined && (
         <Confirm
