@@ -137,7 +137,7 @@ it('imports a turn without scanning the folder’s other files', async () => {
   await using kit = await follow()
   const { scans } = kit.counts
   await kit.grow(1000)
-  expect(await kit.imports()).toMatchObject([{ paths: ['s1.jsonl'], messages: 4 }, { conversations: others + 1 }])
+  expect(await kit.imports()).toMatchObject([{ paths: ['s1.jsonl'], messages: 4 }, { name: 'sessions' }, { name: 'sessions' }])
   expect(kit.counts.scans).toBe(scans)
 })
 
