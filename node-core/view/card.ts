@@ -4,6 +4,7 @@ import { createElement as h, type ReactNode, useId } from 'react'
 import type { Card } from '../contract/social/card.ts'
 import { withChips } from './hidden-detail.ts'
 import { useKit, useText } from './kit.ts'
+import { directionOf } from './markdown/direction.ts'
 import { Markdown } from './markdown/markdown.ts'
 
 export interface CardProps {
@@ -48,7 +49,7 @@ export function CardView({ card, link, hashtags, action, children }: CardProps):
         highlight &&
           h(
             'div',
-            { className: 'v-card-highlight' },
+            { className: 'v-card-highlight', dir: directionOf({ type: 'text', value: highlight.text }) },
             h(Guard, { fallback: highlight.text }, h(Markdown, { text: highlight.text, id: `${id} highlight` })),
           ),
         (facts || action) &&

@@ -1,5 +1,7 @@
 /** Posts in the reader and in chats, and what the node keeps for them. `e2e/post-reader` has the scrolling. */
 
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { z } from 'zod'
 import { createCache } from '../../node-core/base/cache/index.ts'
@@ -177,4 +179,15 @@ it('takes the answer to a consent request in the reader', async () => {
   await shows(/The moon pulls the sea.*Twice a day/, await screen.findByRole('feed'))
   await press('Give consent')
   await expect.poll(async () => (await ada.call('shares.get', { share: id })).state).toBe('active')
+})
+
+it('gives a chat with a system prompt the same length in the library as in its post', async () => {
+  const file = join(testFolder(), 'chat.jsonl')
+  const messages = ['system', 'user', 'assistant'].map((role) => ({ role, content: `Words of the ${role}.` }))
+  writeFileSync(file, JSON.stringify({ messages }))
+  await ada.call('imports.open', { paths: [file] })
+  const imported = async () => (await ada.call('conversations.list', {})).items.find((one) => one.messages === 3)
+  await expect.poll(imported, { timeout: 30_000 }).toMatchObject({ length: 2 })
+  await openApp(bo, `/post/${await share({}, { items: [(await imported()).id] })}`)
+  await shows('2 messages')
 })

@@ -3,11 +3,10 @@ import type { conversationSummary } from '../../../node-core/contract/api/librar
 import { isAgentSession } from '../../../node-core/contract/library/agent-sources.ts'
 import type { Text } from '../../app/language/language.tsx'
 
-type Counts = Pick<z.output<typeof conversationSummary>, 'source' | 'messages' | 'branches' | 'hidden'>
+type Counts = Pick<z.output<typeof conversationSummary>, 'source' | 'messages' | 'branches' | 'length'>
 
-/** Like a post's length, it leaves out other branches and hidden messages. A list cannot tell a session's steps from its messages. */
-export const conversationLength = ({ source, messages, branches, hidden = 0 }: Counts, text: Text): string =>
-  text(isAgentSession(source) ? 'library.messages.steps' : 'library.messages', {
-    // A hidden message on another branch is in both counts.
-    count: Math.max(Math.min(messages, 1), messages - branches - hidden),
-  })
+/** A chat's length is that of its post. A list cannot tell a session's steps from its messages. */
+export const conversationLength = ({ source, messages, branches, length }: Counts, text: Text): string =>
+  isAgentSession(source)
+    ? text('library.messages.steps', { count: messages - branches })
+    : text('library.messages', { count: length || messages })

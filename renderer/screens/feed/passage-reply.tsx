@@ -24,7 +24,8 @@ export function Quotation({ passage, show }: Pick<Reply, 'passage'> & { show?: (
 }
 
 /** The passage may be code or a diff, so its other signs stay. */
-const withoutEmphasis = (markdown: string): string => markdown.replace(/(?<!\w)\*\*(?=\S)([^*\n]+)\*\*/g, '$1')
+const withoutEmphasis = (markdown: string): string =>
+  markdown.replace(/^#{2,6} /, '').replace(/(?<!\w)\*\*(?=\S)([^*\n]+)\*\*/g, '$1')
 
 /** A reply beside its passage. Its link leads to the thread, which `open` shows on the post's own page. */
 export function PassageReply({ reply, answers = 0, open }: { reply: Reply; answers?: number; open?: (reply: string) => void }) {

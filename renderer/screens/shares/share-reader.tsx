@@ -1,4 +1,5 @@
 /** One of the user's shares, or a share that asks for their consent, in the reader. */
+
 import { type ReactNode, useEffect, useMemo } from 'react'
 import { consents } from '../../../node-core/contract/api/social/consents.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
@@ -11,6 +12,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { filesOf, PostBody } from '../../components/social/post-body.tsx'
 import { type ShareProps, useShareFiles } from '../../components/social/share-card.tsx'
+import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useRead, useSnapshot } from '../../queries/social.ts'
 import { ConsentAnswers, ConsentTerms } from '../feed/consent.tsx'
@@ -87,10 +89,10 @@ function Content(props: ShareProps & { parent: string; asker: string; byline?: R
       kept={{ index: -1, above: 0, total: 0 }}
       file={filesOf(content, loadFile)}
       byline={
-        <>
+        <div className={css.stack}>
           {byline}
           {content.warning && <p dir="auto">{text('social.warning', { warning: content.warning })}</p>}
-        </>
+        </div>
       }
       footer={footer}
     />

@@ -49,7 +49,9 @@ export const conversationSummary = z
     tags: z.array(z.string()),
     messages: count.describe('Messages of all branches.'),
     branches: count.describe('Messages off the active path.'),
-    hidden: count.optional().describe('Hidden messages of all branches, if there are any.'),
+    length: count
+      .optional()
+      .describe('Prompts and answers on the active path. An estimate for a conversation that 0.6.0 stored.'),
     starred: z.boolean(),
     archived: z.boolean(),
     inferred: z.boolean().describe('True if the provider has no conversations and the importer reconstructed this thread.'),

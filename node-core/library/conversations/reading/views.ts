@@ -41,7 +41,7 @@ export function summaryOf(
     tags: distinctTags([...(head.registers.tags?.[0] ?? []), ...tags]).sort(),
     messages: row.messages,
     branches: row.branches,
-    ...(row.hidden > 0 && { hidden: row.hidden }),
+    length: head.length ?? Math.max(0, row.messages - row.branches - row.hidden),
     starred: row.starred === 1,
     archived: row.archived === 1,
     inferred: row.inferred === 1,

@@ -36,6 +36,8 @@ export interface Head {
   titleOrdinal: number
   title: string | null
   models: string[]
+  /** Absent in a row that a release up to 0.6.0 wrote last. */
+  length?: number
 }
 
 interface StoredTree {
@@ -81,6 +83,7 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
     titleOrdinal: state.titleOrdinal,
     title: view.title,
     models: view.models,
+    length: view.length,
   }
   return {
     name,

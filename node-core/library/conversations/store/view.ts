@@ -20,7 +20,13 @@ export interface View {
   messages: number
   branches: number
   hidden: number
+  /** The prompts and answers on the active path. */
+  length: number
 }
+
+/** An assistant's message that a tool answers is a call. */
+const isSaid = ({ role, hidden, folded, units }: TreeEntry, at: number, path: readonly TreeEntry[]): boolean =>
+  !hidden && !folded && units > 0 && (role === 'user' || (role === 'assistant' && path[at + 1]?.role !== 'tool'))
 
 /** User edits override imported values. */
 export function viewOf(state: ConversationState): View {
@@ -44,6 +50,7 @@ export function viewOf(state: ConversationState): View {
   const hasLastTime = Boolean(leaf?.time) && imported('kind') === undefined
   const model = imported('model')
   if (models.size === 0 && model !== undefined) models.add(model)
+  const path = leaf ? pathTo(byIdOf(entries), leaf) : []
   return {
     title: title ? title : null,
     created,
@@ -58,8 +65,9 @@ export function viewOf(state: ConversationState): View {
     models: [...models].sort(),
     leaf,
     messages: entries.length,
-    branches: leaf ? entries.length - pathTo(byIdOf(entries), leaf).length : 0,
+    branches: leaf ? entries.length - path.length : 0,
     hidden,
+    length: path.filter(isSaid).length,
   }
 }
 
