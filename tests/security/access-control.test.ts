@@ -496,6 +496,8 @@ const special: Record<string, Record<string, unknown>> = {
   'circles.set-notifications': { level: 'none' },
   'chats.file': { message: id },
   'chats.react': { message: id, emoji: '👍' },
+  'chats.position': { message: id },
+  'chats.set-position': { message: id, index: 0 },
   'chats.edit': { message: id },
   'chats.delete-message': { message: id },
   'invites.dismiss': { id: values.did },
