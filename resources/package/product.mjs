@@ -81,7 +81,7 @@ export const optionalNatives = peerBinaries(
 )
 
 /**
- * Electron fuse settings, using electron-builder's names. See SECURITY.md.
+ * Electron fuse settings, using electron-builder's names. See threat-model.md.
  * @satisfies {import('electron-builder').Configuration['electronFuses']}
  */
 export const fuses = {

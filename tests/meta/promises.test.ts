@@ -5,7 +5,7 @@ import { suiteOf } from '../kit/suites.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
-/** By the first column of the table of defences in SECURITY.md. */
+/** By the first column of the table of defences in the threat model. */
 const defences = {
   'Stolen disk or backup': [
     'tests/security/planted-words: appear unencrypted in no file on disk',
@@ -150,7 +150,7 @@ const defences = {
   ],
 }
 
-/** By their words in README.md or SECURITY.md. */
+/** By their words in README.md or the threat model. */
 const statements = {
   "No other person's post or reply": ['tests/network/delta-chat-audience: from learning of each other'],
   'never need to be online together': ['tests/network/mail: though they never run together'],
@@ -189,14 +189,14 @@ function runsInCi(test: string): boolean {
   return ['quick', 'full'].includes(suiteOf(file)) && body !== undefined && !body.includes('runs in the soak suite')
 }
 
-it('lists every defence of SECURITY.md, and only statements that the documents make', () => {
+it('lists every defence of the threat model, and only statements that the documents make', () => {
   const table =
-    read('SECURITY.md')
+    read('docs/reference/threat-model.md')
       .split(/^## /m)
       .find((section) => section.startsWith('Defences')) ?? ''
   const threats = [...table.matchAll(/^\| (.+?) +\|/gm)].slice(2).map(([, threat]) => threat)
   expect(Object.keys(defences)).toEqual(threats)
-  const text = (read('README.md') + read('SECURITY.md')).replaceAll(/\s+/g, ' ')
+  const text = (read('README.md') + read('docs/reference/threat-model.md')).replaceAll(/\s+/g, ' ')
   expect(Object.keys(statements).filter((words) => !text.includes(words))).toEqual([])
 })
 

@@ -92,7 +92,7 @@ export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number)
     return { action, actor: action === 'removes' ? owner : pick(members), time: below(4) * below(15) * DAY }
   })
 
-  /** SECURITY.md's exception: the owner stays silent until the hold of someone who missed the removal has run out. */
+  /** threat-model.md's exception: the owner stays silent until the hold of someone who missed the removal has run out. */
   const mayHoldHaveRunOut = (): boolean =>
     !isQuick(owner) &&
     people.some((one) => one !== owner && rhythmOf(one) > RETENTION_MS) &&

@@ -53,7 +53,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
   let removed: Machine | undefined
   /** While it is `expired`, everyone knows of the removal or holds the circle. A hold can run out, and a restore can undo it. */
   let removal: 'mailed' | 'expired' | 'uncertain' = 'mailed'
-  /** When each unanswered hold runs out. A return does not restart it, and SECURITY.md says that the author's posts then leave. */
+  /** When each unanswered hold runs out. A return does not restart it, and threat-model.md says that the author's posts then leave. */
   const holdEnds = new Map<Machine, number>()
   let isGuestInvited = false
   let postsInBackup = 0
