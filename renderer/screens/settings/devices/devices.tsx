@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
+import { hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
 import { useCapability, useSession } from '../../../app/session/session-context.tsx'
@@ -162,7 +163,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
     <Entry
       name={name}
       own={own && text('devices.own')}
-      state={state !== 'active' && text(`devices.state.${state}`)}
+      state={state !== 'active' && !(state === 'invited' && hasFinishedPairing(device)) && text(`devices.state.${state}`)}
       actions={
         may &&
         state !== 'revoked' && (
