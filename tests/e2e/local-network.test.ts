@@ -168,6 +168,7 @@ describe('a node in the local network', () => {
 
   it('says how to get HTTPS when a sign-in link is opened over plain HTTP', async () => {
     await node.stop()
+    await machine.done(['tls', 'off'])
     node = await machine.serve(['--port', port, '--host', '0.0.0.0'])
     const page = await phone.open(`${plain()}/${new URL(node.link).hash}`)
     await page.getByRole('heading', { name: 'Signing in needs HTTPS' }).waitFor()
