@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { feed, type ReceivedPosts } from '../../../../node-core/contract/api/social/feed.ts'
 import { DAY } from '../../../../node-core/contract/durations.ts'
+import { useClock } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { useCapability } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -36,13 +37,14 @@ function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
   const text = useText()
   const intl = useIntl()
   const toast = useToast()
+  const now = useClock()
   const { mutate, error, isPending } = useAction()
   const [age, setAge] = useState<number>()
   const name = circle?.name ?? text('received.direct')
   const title = text('received.remove.from', { name })
   const remove = (): void =>
     mutate(async (call) => {
-      const before = age ? Date.now() - age * DAY : undefined
+      const before = age ? now() - age * DAY : undefined
       toast({ words: text('received.removed', await call(feed['feed.remove-copies'], { circle: circle?.id ?? null, before })) })
       setAge(undefined)
     })
