@@ -9,7 +9,7 @@ const layers = {
   'view': ['contract', 'text'],
   'render': ['contract', 'text', 'view', 'util'],
   'util': ['contract', 'ports'],
-  'ports': ['contract'],
+  'ports': ['contract', 'text/found-credentials'],
   'crypto': ['contract', 'ports'],
   'log': ['contract', 'ports', 'crypto', 'util'],
   'adapters': ['ports', 'contract/(attempt|backoff|content|errors|ids|multiaddr|network-cause|tunnel)', 'crypto', 'util'],

@@ -1,5 +1,6 @@
 import type { Connection, PartialLog } from '../../account/sync/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import type { HomeStatus } from '../../contract/api/computers.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Library } from '../../library/conversations/index.ts'
 import type { Scopes } from '../../ports/scopes.ts'
@@ -8,7 +9,6 @@ import type { ComputerMail } from '../mail/index.ts'
 import type { Content } from './content.ts'
 import type { Journal } from './journal.ts'
 import type { Pairs } from './pairs.ts'
-import type { Preference } from './preference.ts'
 
 export type ComputersContext = ContextWith<
   | 'accounts'
@@ -53,4 +53,16 @@ export interface ExchangeDeps extends ComputersDeps {
   preference: Preference
   journal: Journal
   content: Content
+}
+
+export interface Preference {
+  /** Null also if that computer has lost its access. */
+  get(account: Did): Promise<HomeStatus['preferred']>
+  /** Errors: `not-found`, `conflict`. */
+  set(account: Did, device: Did | null): Promise<void>
+  /** On the preferred computer, writes its current device and instance into the record. */
+  renew(account: Did): Promise<void>
+  /** The earliest time at which this computer may take the role back. */
+  nextReturn(account: Did): Promise<number>
+  noteReturn(account: Did): Promise<void>
 }

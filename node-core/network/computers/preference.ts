@@ -3,13 +3,12 @@ import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import { defineCollection } from '../../base/records/index.ts'
-import type { HomeStatus } from '../../contract/api/computers.ts'
 import { did } from '../../contract/api/fields.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { ComputersContext, ComputersDeps } from './deps.ts'
+import type { ComputersContext, ComputersDeps, Preference } from './deps.ts'
 
 /** Each switch replaces the chat keys. After this many returns in a day, each further one waits longer. */
 const PROMPT_RETURNS = 3
@@ -21,18 +20,6 @@ const preferences = defineCollection({
   schema: z.object({ device: did.nullable(), instance: did.optional() }),
 })
 const KEY = 'home'
-
-export interface Preference {
-  /** Null also if that computer has lost its access. */
-  get(account: Did): Promise<HomeStatus['preferred']>
-  /** Errors: `not-found`, `conflict`. */
-  set(account: Did, device: Did | null): Promise<void>
-  /** On the preferred computer, writes its current device and instance into the record. */
-  renew(account: Did): Promise<void>
-  /** The earliest time at which this computer may take the role back. */
-  nextReturn(account: Did): Promise<number>
-  noteReturn(account: Did): Promise<void>
-}
 
 export function createPreference(context: ComputersContext, { delivery, mail }: ComputersDeps): Preference {
   const { clock, records, accountOf } = context
