@@ -63,8 +63,43 @@ it('takes a public post from its page and its readers, but not its conversation 
   await settled(operator, bo)
   expect(await feedIds(bo)).not.toContain(id)
   expect((await fetch(url ?? '')).ok).toBe(false)
-  await expect(ada.call('shares.edit', { share: id, policy: { public: true } })).rejects.toMatchObject({ code: 'conflict' })
   expect((await ada.call('conversations.list', {})).items).toMatchObject([{ id: conversation }])
+})
+
+it('leaves the author the text of a post that was taken down', async () => {
+  const { id } = await share('An essay\n\nIts only copy', { public: true })
+  await operator.call('reports.take-down', { post: id })
+  expect((await ada.call('shares.get', { share: id })).content?.comment).toBe('An essay\n\nIts only copy')
+})
+
+it('leaves a post with its private readers when its link is taken down', async () => {
+  const { id } = await share('For Bo too', { link: true, people: [bo.address] })
+  await operator.call('reports.take-down', { post: id })
+  await settled(operator, bo)
+  expect([await feedIds(bo), (await fetch(`${operator.url}/s/${id}/package`)).status]).toEqual([
+    expect.arrayContaining([id]),
+    404,
+  ])
+})
+
+it('tells the author of each takedown of a post that they published again', async () => {
+  const { id } = await share('Twice', { public: true })
+  await operator.call('reports.take-down', { post: id, reason: 'First' })
+  await ada.call('shares.edit', { share: id, policy: { public: true } })
+  await operator.call('reports.take-down', { post: id, reason: 'Second' })
+  expect((await ada.call('notifications.list', {})).items.map(({ text }) => text)).toContain('“Twice”: Second')
+})
+
+it('shows a private reply in a forwarded report only if it answers the reporter', async () => {
+  await cy.call('people.follow', { who: bo.address })
+  const byBo = await bo.call('shares.create', { comment: 'A question', policy: { people: [cy.address] } })
+  const byAda = await share('Not for Bo', { people: [cy.address] })
+  const shown = []
+  for (const post of [byBo, byAda]) {
+    const { id } = await cy.call('feed.reply', { id: post.id, text: 'An insult' })
+    shown.push((await report(bo, id, { who: cy.did, include: true }))?.[0]?.text)
+  }
+  expect(shown).toEqual(['An insult', undefined])
 })
 
 it('tells the author why a link was taken down, even if they have blocked the operator', async () => {

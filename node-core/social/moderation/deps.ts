@@ -14,7 +14,7 @@ export interface ModerationDeps {
   people: Pick<People, 'person' | 'requireProfile'>
   /** Finds someone other than the account, without the network if they are known. */
   findOther(account: Did, who: string): Promise<string>
-  sharing: Pick<Sharing, 'authorize' | 'isOnWeb' | 'open' | 'revoke'>
+  sharing: Pick<Sharing, 'authorize' | 'isOnWeb' | 'open' | 'removeFromWeb'>
   feed: Pick<Feed, 'deleteReply' | 'publicReply' | 'reply'>
   posts: { find(account: Did, id: string): Promise<StoredPost | undefined> }
 }

@@ -34,7 +34,8 @@ export async function evidenceOf(
     const isPublic = post.audience === 'public' && (reply?.public ?? true)
     // Otherwise anyone who learned an id could open a private post to the operator.
     const canRead = async (): Promise<boolean> =>
-      from === account || (!reply && (await sharing.authorize(account, id, from, 'view')).allowed)
+      from === account ||
+      (reply ? from === (reply.parent ?? reply.post).author : (await sharing.authorize(account, id, from, 'view')).allowed)
     if (!isPublic && !(include && !post.limited && (await canRead()))) return { id, public: false }
     const whole = post.truncated && !reply && !post.limited ? await sharing.open(account, post).catch(unreachable) : undefined
     const content = whole?.content ?? post.content

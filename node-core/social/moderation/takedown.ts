@@ -27,12 +27,14 @@ export function createTakedowns({ context, feed, posts, sharing, notifications }
   })
   const remove = host.task('moderation.take-down', ({ did }, { id, kind, reason }: { id: string; kind: Kind; reason: string }) =>
     withAllowance('protective', async () => {
-      const { title, comment } = (await posts.find(did, id))?.content ?? {}
+      const post = await posts.find(did, id)
+      const { title, comment } = post?.content ?? {}
       const name = (title || comment || (await feed.publicReply(did, id))?.text)?.slice(0, NAME_LENGTH).toWellFormed()
       const text = [name && `“${name}”`, reason].filter(Boolean).join(': ')
       // The notice goes first, because a retry no longer finds what was removed. It has no subject, whose removal would retract it.
-      await notifications.notify(did, { kind: 'takedown', from: host.first, key: id, text })
-      await (kind === 'share' ? sharing.revoke(did, id) : feed.deleteReply(did, id))
+      // The revision tells a retry from the takedown of a post that was published again.
+      await notifications.notify(did, { kind: 'takedown', from: host.first, key: `${id} ${post?.revision ?? ''}`, text })
+      await (kind === 'share' ? sharing.removeFromWeb(did, id) : feed.deleteReply(did, id))
       return {}
     }),
   )

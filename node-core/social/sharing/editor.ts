@@ -233,3 +233,12 @@ export const revokeShare = (deps: SharingDeps, account: Did, id: string): Promis
     batch.put(shares, id, asRevoked(share))
     markDue(deps, batch, id)
   })
+
+/** Ends a share's public page and link. Its content and its private audiences stay. */
+export const removeFromWeb = (deps: SharingDeps, account: Did, id: string): Promise<void> =>
+  deps.context.records(account).update(async (batch) => {
+    const share = await batch.get(shares, id)
+    if (!share) throw new VivimError('not-found')
+    batch.put(shares, id, { ...share, policy: { ...share.policy, public: false, link: false } })
+    markDue(deps, batch, id)
+  })

@@ -37,7 +37,6 @@ export function shareHandlers(
 ): {
   handlers: Handlers<typeof methods>
   view(account: Did, id: string): Promise<Share>
-  revoke(account: Did, id: string): Promise<void>
 } {
   const { people } = deps
 
@@ -110,12 +109,6 @@ export function shareHandlers(
     return viewOf(await find(call.account, id))
   }
 
-  async function revoke(account: Did, id: string): Promise<void> {
-    await revokeShare(deps, account, id)
-    await publish(account)
-    await deps.invites.revokeFor(account, id)
-  }
-
   const handlers: Handlers<typeof methods> = {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
@@ -186,7 +179,9 @@ export function shareHandlers(
       return { blob: (await deps.context.blobs.put(account, Readable.from([image.bytes]))).id }
     },
     async 'shares.revoke'({ share }, { account }) {
-      await revoke(account, share)
+      await revokeShare(deps, account, share)
+      await publish(account)
+      await deps.invites.revokeFor(account, share)
       return {}
     },
     async 'shares.list'({ drafts, ...paging }, { account, scope }) {
@@ -227,5 +222,5 @@ export function shareHandlers(
       return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
     },
   }
-  return { handlers, revoke, view: async (account, id) => viewOf(await find(account, id)) }
+  return { handlers, view: async (account, id) => viewOf(await find(account, id)) }
 }

@@ -15,7 +15,7 @@ import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
 import { createDownloads } from './downloads.ts'
 import { signEarlierShares } from './earlier-shares.ts'
-import { revokeShare } from './editor.ts'
+import { removeFromWeb, revokeShare } from './editor.ts'
 import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
 import { createIncompleteShares } from './incomplete.ts'
@@ -143,7 +143,10 @@ export function createSharing(
       const share = await context.records(account).get(shares, id)
       return share?.snapshot !== undefined && !share.draft && (share.policy.public || share.policy.link)
     },
-    revoke: own.revoke,
+    async removeFromWeb(account, id) {
+      await removeFromWeb(deps, account, id)
+      await publish(account)
+    },
     async revokeAll(account) {
       for (const { key } of await context.records(account).all(shares)) await revokeShare(deps, account, key)
       await publish(account)

@@ -72,7 +72,7 @@ export interface Sharing extends PostEvents {
   readersOf(account: Did, id: string): Promise<ActorId[]>
   /** Whether an own share is public or has a link, and is neither a draft nor revoked. */
   isOnWeb(account: Did, id: string): Promise<boolean>
-  revoke(account: Did, id: string): Promise<void>
+  removeFromWeb(account: Did, id: string): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */

@@ -17,7 +17,16 @@ interface CommentProps {
 }
 
 export function CircleHints({ circles, ...props }: CommentProps & { circles: readonly string[] | undefined }) {
-  return useJoinedCircles()?.map((circle) => circles?.includes(circle.id) && <Hints key={circle.id} circle={circle} {...props} />)
+  const text = useText()
+  const chosen = useJoinedCircles()?.filter(({ id }) => circles?.includes(id)) ?? []
+  return (
+    <>
+      {chosen.map((circle) => (
+        <Hints key={circle.id} circle={circle} {...props} />
+      ))}
+      {chosen.length > 1 && <p className={css.soft}>{text('circles.share.several')}</p>}
+    </>
+  )
 }
 
 function Hints({ circle: { id, name, history }, comment = '', change }: CommentProps & { circle: Circle }) {

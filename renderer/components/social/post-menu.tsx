@@ -1,7 +1,7 @@
 import { Bell, BellOff, Flag, Link2, Pin, PinOff, SquarePen, Trash2, Undo2, Volume2, VolumeX } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
-import { type FeedItem, feed, MAX_PINS } from '../../../node-core/contract/api/social/feed.ts'
+import { type FeedItem, feed, MAX_PINS, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -149,5 +149,23 @@ export function PostMenu({ post }: { post: FeedItem }) {
         )}
       </Suspense>
     </span>
+  )
+}
+
+export function ReplyMenu({ post, reply }: { post: FeedItem; reply: Reply }) {
+  const text = useText()
+  const mayAct = useCapability('share')
+  const [isReporting, setReporting] = useState(false)
+  if (reply.own || !mayAct) return null
+  return (
+    <>
+      <ActionMenu
+        label={text('posts.reply.menu')}
+        groups={[[{ name: text('social.report'), icon: Flag, danger: true, act: () => setReporting(true) }]]}
+      />
+      <Suspense>
+        {isReporting && <ReportDialog who={reply.author.id} post={post} reply={reply} close={() => setReporting(false)} />}
+      </Suspense>
+    </>
   )
 }

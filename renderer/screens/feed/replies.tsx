@@ -7,6 +7,7 @@ import { ActionButton, Fold } from '../../components/social/controls.tsx'
 import { privateWith } from '../../components/social/delta-chat/notices.tsx'
 import own from '../../components/social/post.module.css'
 import { Entry, LikeButton } from '../../components/social/post-card.tsx'
+import { ReplyMenu } from '../../components/social/post-menu.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import type { Thread } from '../../queries/feed.ts'
@@ -144,6 +145,7 @@ function ReplyCard({
               action={(call) => call(feed['feed.delete-reply'], { id })}
             />
           )}
+          <ReplyMenu post={post} reply={reply} />
         </div>
         {replying && <ReplyForm post={post} parent={reply} focused sent={() => setReplying(false)} />}
       </Entry>

@@ -213,7 +213,7 @@ const reports = command({
 
 const takeDown = command({
   name: 'reports take-down',
-  summary: 'revokes a hosted account’s public post or link, and tells its author',
+  summary: 'takes down a hosted account’s public post or link, and tells its author',
   words: 'POST',
   least: 1,
   options: { reason: { type: 'string', value: 'TEXT', takes: textUpTo(MAX_REASON_LENGTH), summary: 'shown to the author' } },

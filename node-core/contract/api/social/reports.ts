@@ -75,7 +75,7 @@ export const reports = defineMethods({
     ...admin,
     http: 'POST /api/v1/reports/take-down',
     protective: true,
-    summary: 'Revokes a hosted account’s public post, public reply or link, and tells its author. For the operator.',
+    summary: 'Takes down a hosted account’s public post, public reply or link, and tells its author. For the operator.',
     input: z.strictObject({
       post: z.string().trim().min(1).max(2048).describe('Its id or its web address.'),
       author: did.optional().describe('Needed only for a reply, in a cluster.'),
