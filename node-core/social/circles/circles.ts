@@ -33,7 +33,7 @@ import {
   joinedCircles,
 } from './store.ts'
 import { linkCircleTopics } from './topics.ts'
-import type { Circles, Roster } from './types.ts'
+import type { ChangeListener, Circles, Roster } from './types.ts'
 import { forgetFinished, receiveRemovals } from './waiting.ts'
 
 /** Some of the posts that the owner counted may never come, such as those of a former member. */
@@ -46,9 +46,9 @@ export function createCircles(
   { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & { listSteps: ListSteps } & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, membership, people } = deps
-  const listeners: ((account: Did) => Promise<unknown>)[] = []
-  async function changed(account: Did): Promise<void> {
-    for (const listener of listeners) await listener(account).catch(context.failed('applying a circle change'))
+  const listeners: ChangeListener[] = []
+  const changed: ChangeListener = async (account, change) => {
+    for (const listener of listeners) await listener(account, change).catch(context.failed('applying a circle change'))
   }
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)

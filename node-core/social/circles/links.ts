@@ -7,13 +7,12 @@ import { defineCollection } from '../../base/records/index.ts'
 import { count, time } from '../../contract/api/fields.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { joinsEarly } from '../older-nodes/index.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
-import type { Circles } from './types.ts'
+import type { ChangeListener, Circles } from './types.ts'
 
 /** A request that was mailed in time may be read long after the link has expired. */
 const KEEP_MS = 30 * DAY
@@ -33,7 +32,7 @@ export function createLinks(
   { records, clock }: ContextWith<'clock' | 'records'>,
   { delivery, notifications, membership, reconcile }: CirclesDeps,
   owner: Owner,
-  changed: (account: Did) => Promise<void>,
+  changed: ChangeListener,
 ): Pick<Circles, 'openLink' | 'closeLink' | 'admit'> {
   return {
     openLink: (account, id, { id: link, expires, earlierPosts }) =>
@@ -87,7 +86,7 @@ export function createLinks(
         return circle
       })
       if (joinsNow) await notifications.notify(account, { kind: 'circle-joined', from: who, subject: id, text: settings.name })
-      await changed(account)
+      await changed(account, { isJoin: true })
     },
   }
 }

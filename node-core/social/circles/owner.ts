@@ -48,6 +48,7 @@ import {
   registersHash,
   rosterHash,
 } from './store.ts'
+import type { ChangeListener } from './types.ts'
 
 const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
 /** Everyone who gets the key from the owner. */
@@ -73,7 +74,7 @@ export interface Owner {
 export function createOwner(
   context: ContextWith<'clock' | 'random' | 'records'>,
   { delivery, notifications, people, membership, reconcile }: CirclesDeps,
-  changed: (account: Did) => Promise<void>,
+  changed: ChangeListener,
 ): Owner {
   /** Whether an invited person gets the key is decided when they are invited. */
   async function nextReaders({ owner, members, epoch }: Parameters<Owner['rotate']>[1], member?: Member): Promise<Member[]> {
@@ -221,7 +222,7 @@ export function createOwner(
     if (command.action === 'accept')
       await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
     delivery.unpark(account, circleScope(id))
-    await changed(account)
+    await changed(account, { isJoin: command.action === 'invite' || command.action === 'accept' })
   }
 
   async function execute(...call: Parameters<Owner['execute']>): Promise<void> {

@@ -69,7 +69,7 @@ export interface Circles {
   awaitedPosts(account: Did, circle: string): Promise<number>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
   /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
-  onChange(listener: (account: Did) => Promise<unknown>): void
+  onChange(listener: ChangeListener): void
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */
   view(
     account: Did,
@@ -79,3 +79,6 @@ export interface Circles {
   /** Invites `who` to a circle that `account` owns, for an authenticated `actor`. Errors: `not-found`, `forbidden`. */
   inviteAs(account: Did, circle: string, actor: string, who: string): Promise<void>
 }
+
+/** `isJoin`: the change only adds a person. */
+export type ChangeListener = (account: Did, change?: { isJoin: boolean }) => Promise<void>

@@ -8,6 +8,7 @@ import type { shareInvites } from '../../contract/api/social/share-invites.ts'
 import type { shareUpdates } from '../../contract/api/social/share-updates.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'
 import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './access.ts'
@@ -41,6 +42,8 @@ import { createUpdates } from './updates/handlers.ts'
 import { createUnchanged } from './updates/unchanged.ts'
 import { visiblePost } from './visible.ts'
 import { withinScope } from './within-scope.ts'
+
+const NEWCOMER_WAIT_MS = 3000
 
 export function createSharing(
   context: SharingDeps['context'],
@@ -80,7 +83,13 @@ export function createSharing(
   reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish, returnedFiles))
   receiveAnswers(deps, publish)
   answerRequests(deps)
-  circles.onChange(publish)
+  /** A large circle's earlier posts take minutes to queue, and the answer to an invite must not wait for them. */
+  const publishForNewcomer = (account: Did): Promise<void> =>
+    new Promise((resolve) => {
+      const cancel = context.after(NEWCOMER_WAIT_MS, resolve)
+      void publish(account).catch(context.failed('publishing shares')).then(cancel).then(resolve)
+    })
+  circles.onChange(async (account, change) => void (await (change?.isJoin ? publishForNewcomer : publish)(account)))
   services.onImportReport((id, call) => outdatedShares(deps, openPackage, call, id))
   // A new VIVIM follower gets the latest public posts. Other servers would show old posts as new.
   people.onFollower(async (account, follower) => {
@@ -88,7 +97,7 @@ export function createSharing(
     await context.records(account).update(async (batch) => {
       for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(deps, batch, key)
     })
-    await publish(account)
+    await publishForNewcomer(account)
   })
 
   return {
