@@ -26,7 +26,7 @@ const kinds = {
     tray: 'damage',
   },
   'device-revoked': {
-    text: 'This computer was revoked, so it is read-only.',
+    text: 'This computer was revoked. Your friends and your other computers refuse what you write here.',
     action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',
     screen: '/settings/devices',
   },
