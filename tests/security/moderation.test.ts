@@ -69,7 +69,10 @@ it('takes a public post from its page and its readers, but not its conversation 
 it('leaves the author the text of a post that was taken down', async () => {
   const { id } = await share('An essay\n\nIts only copy', { public: true })
   await operator.call('reports.take-down', { post: id })
-  expect((await ada.call('shares.get', { share: id })).content?.comment).toBe('An essay\n\nIts only copy')
+  expect(await ada.call('shares.get', { share: id })).toMatchObject({
+    content: { comment: 'An essay\n\nIts only copy' },
+    policy: { public: false, permissions: { reshare: false } },
+  })
 })
 
 it('leaves a post with its private readers when its link is taken down', async () => {

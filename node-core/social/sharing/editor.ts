@@ -23,7 +23,7 @@ import { needsPackage, newKey, type OpenPackage, smallPackage, storePackage } fr
 import { changesContent, fingerprintOf, prepare, prepareEdit, wholeOf } from './prepare.ts'
 import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
-import { isWithin } from './rules.ts'
+import { isWithin, mergePolicies } from './rules.ts'
 import { asRevoked, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
 
@@ -239,6 +239,7 @@ export const removeFromWeb = (deps: SharingDeps, account: Did, id: string): Prom
   deps.context.records(account).update(async (batch) => {
     const share = await batch.get(shares, id)
     if (!share) throw new VivimError('not-found')
-    batch.put(shares, id, { ...share, policy: { ...share.policy, public: false, link: false } })
+    const offWeb = await resolvePolicy(deps, account, share.policy, { public: false, link: false })
+    batch.put(shares, id, { ...share, policy: mergePolicies(share.policy, offWeb) })
     markDue(deps, batch, id)
   })

@@ -101,6 +101,7 @@ function Found({ q, query, limit }: { q: string; query: Query; limit: number }) 
   const { exact, nearest } = Object.groupBy(bestOfEach, (hit) => (hit.nearest ? 'nearest' : 'exact'))
   return (
     <>
+      {data.pages[0]?.indexing && <p className={social.soft}>{text('search.indexing')}</p>}
       {exact ? (
         <Rows query={query} hits={exact} />
       ) : (
