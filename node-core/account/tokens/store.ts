@@ -4,6 +4,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { ApiToken } from '../../contract/api/tokens.ts'
 import type { Did } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
+import type { AccountKeys } from '../../ports/sealer.ts'
 
 /** The parts of a grant that only the node may know. */
 export interface GrantState {
@@ -17,6 +18,7 @@ export interface StoredToken {
   readonly token: ApiToken
   readonly grant?: GrantState | undefined
 }
+type Cell = ApiToken & { grant?: GrantState }
 interface Row {
   id: string
   did: Did
@@ -28,8 +30,15 @@ export type TokenStore = ReturnType<typeof createTokenStore>
 const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN account a ON a.id = t.account'
 
 export function createTokenStore({ reader, writer, accountOf, keysOf }: ContextWith<'storage'>) {
+  /** Each request reads its token's row, so a revocation applies at once. Only decrypting the same row again is saved. */
+  const lastOpened = new WeakMap<AccountKeys, Pick<Row, 'id' | 'sealed'> & { cell: Cell }>()
+
   function open({ id, did, used, sealed }: Row): StoredToken {
-    const cell = openCell<ApiToken & { grant?: GrantState }>(keysOf(accountOf(did).id), `api_token/${did}/${id}`, sealed)
+    const keys = keysOf(accountOf(did).id)
+    const last = lastOpened.get(keys)
+    const isSame = last?.id === id && Buffer.compare(last.sealed, sealed) === 0
+    const cell = isSame ? last.cell : openCell<Cell>(keys, `api_token/${did}/${id}`, sealed)
+    lastOpened.set(keys, { id, sealed, cell })
     const { grant, ...token } = cell
     return { account: did, token: { ...token, lastUsed: used }, grant }
   }

@@ -102,6 +102,18 @@ const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<Read
     return new Map((await records.all(collection)).map(({ key, value }) => [key, value]))
   })
 
+/** One lookup for all, because each read by a token checks them three times. */
+const projectRecords = (records: Records) =>
+  records.cached([foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads], 'together', () =>
+    Promise.all([
+      entriesOf(records, foundRepositories),
+      entriesOf(records, projectSettings),
+      entriesOf(records, privateAnswers),
+      entriesOf(records, foundFolders),
+      entriesOf(records, closedDownloads),
+    ]),
+  )
+
 export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'records'>, deps: IndexDeps): ProjectIndex {
   const { reader, keysOf } = context
   const states = new Map<number, State>()
@@ -209,15 +221,11 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       [account.id, state.changed],
     )
     const read = await Promise.all([
-      entriesOf(records, foundRepositories),
-      entriesOf(records, projectSettings),
+      projectRecords(records),
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
-      entriesOf(records, privateAnswers),
-      entriesOf(records, foundFolders),
-      entriesOf(records, closedDownloads),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [saved, settings, choices, answers, folders, downloads] = read
+    const [[saved, settings, answers, folders, downloads], choices] = read
     await readSessions(
       account.id,
       state,
