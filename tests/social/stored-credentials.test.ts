@@ -137,3 +137,34 @@ it('hides a word in a post once an update shows it to be a secret', async () => 
   expect(await find('elder63flower')).toBe(await find('medlar19cake'))
   expect(JSON.stringify(await stored())).not.toContain('elder')
 })
+
+it('hides such a word in a post’s title, in its fix and in a reply’s quotation', async () => {
+  const session = claudeSession(home)
+  session.turn(
+    'Why does the shag reject hazel58nut?',
+    'The shag accepts hazel58nut now.',
+    { ...bash('npm test', 'Error: shag handshake refused for hazel58nut'), error: true },
+    { name: 'Edit', input: { file_path: '/work/a.js', old_string: 'one', new_string: 'two' }, result: 'ok' },
+    bash('npm test', '3 passed'),
+  )
+  session.turn('Plain words in between. '.repeat(1500), 'Read.', bash('cat .env', 'DB_PASSWORD=hazel58nut'))
+  const circles = [await circleOf(ada, 'Reviewers', [])]
+  const source = { items: [await session.importInto(ada)], include: ['tools' as const], summary: true }
+  const keep = (await ada.call('shares.preview', source)).redactions.map(({ id }) => id)
+  const post = await publish(ada, '', { circles }, { ...source, keep })
+  await ada.call('feed.reply', { id: post, text: 'Good', quote: 'accepts hazel58nut now' })
+  const answers = [
+    await ada.call('assistant.call', {
+      name: 'test',
+      circles,
+      tool: 'search_shared',
+      input: { query: 'shag handshake refused' },
+    }),
+    await ada.call('assistant.call', { name: 'test', circles, tool: 'list_replies', input: { post } }),
+  ]
+  expect(answers).toMatchObject([
+    { items: [{ fix: expect.stringContaining('refused for [redacted secret]') }] },
+    { items: [{ quotes: 'accepts [redacted secret] now' }] },
+  ])
+  expect(JSON.stringify(answers)).not.toContain('hazel')
+})

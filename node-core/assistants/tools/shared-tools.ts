@@ -5,12 +5,14 @@
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Person } from '../../contract/social/person.ts'
-import type { PostUnit } from '../../contract/social/post.ts'
+import type { PostContent, PostUnit } from '../../contract/social/post.ts'
 import {
   type AssistantFilter,
   type AssistantText,
   assistantFilter,
   bareSecrets,
+  type ExcerptSource,
+  excerptSourceIn,
   fromChecked,
   ownText,
 } from '../../library/redaction/index.ts'
@@ -47,9 +49,15 @@ function textOf({ kind, role }: PostUnit, name: AssistantText | undefined, text:
   return label ? withoutAuthority(`Earlier ${label}\n${text}`).replace(/^/gm, '> ') : withoutAuthority(text)
 }
 
-async function replyOf(reply: Reply, postTitle: string | undefined, filter: AssistantFilter): Promise<ToolResult> {
+interface ReplyInPost {
+  reply: Reply
+  postTitle: string | undefined
+  source(): Promise<ExcerptSource>
+}
+
+async function replyOf({ reply, postTitle, source }: ReplyInPost, filter: AssistantFilter): Promise<ToolResult> {
   const { id, post, parent, author, own, published, passage } = reply
-  const [title, quotes, text] = (await filter.texts([postTitle ?? '', passage?.text ?? '', reply.text])).map(plain)
+  const [title, quotes, text] = (await filter.excerpts([postTitle ?? '', passage?.text ?? '', reply.text], source)).map(plain)
   return {
     reply: postIdOf(id),
     post: postIdOf(post),
@@ -71,15 +79,33 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
   const mayReadReplies = (post: FeedItem): boolean =>
     isReadable(post) || (post.own && !circlesOnly && tags.length + projects.length === 0)
 
+  /** Only the excerpt while the package cannot be opened. */
+  const contentOf = async (post: FeedItem): Promise<PostContent> =>
+    post.truncated ? await call('posts.open', { post: post.id }).catch(() => post.content) : post.content
+
+  /** Any turn of a post may show that a word in its title, its summary or a quotation of it is a secret. */
+  function sourceOf(post: FeedItem): () => Promise<ExcerptSource> {
+    let source: Promise<ExcerptSource> | undefined
+    return () => {
+      source ??= contentOf(post).then(({ comment = '', units }) =>
+        excerptSourceIn([comment, ...units.map(({ text }) => text)], bareSecrets(units)),
+      )
+      return source
+    }
+  }
+
   /** The fix in a post's summary for the error that `query` quotes. */
   async function fixOf(id: string, query: string): Promise<AssistantText | undefined> {
     const { post } = await call('feed.thread', { id })
     if (!isReadable(post)) return undefined
     // The summary comes first, so an excerpt nearly always has all of it.
     const isCut = post.truncated && post.content.units.length > 0 && post.content.units.every(isSummaryUnit)
-    const { units } = isCut ? await call('posts.open', { post: post.id }).catch(() => post.content) : post.content
+    const { units } = isCut ? await contentOf(post) : post.content
     const fixes = units.filter(({ name }) => name === summaryNames.fix)
-    const texts = await filter.texts(fixes.map(({ code, text }) => code ?? text))
+    const texts = await filter.excerpts(
+      fixes.map(({ code, text }) => code ?? text),
+      sourceOf(post),
+    )
     return plain(bestFix(texts, query, (text) => text))
   }
 
@@ -130,16 +156,17 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     async list_replies({ post: wanted, limit, cursor }) {
       const person = wanted ? undefined : (await call('account.get', {})).did
       const own = person ? (await call('feed.list', { person, limit: RECENT_SHARES })).items : []
-      const found: { reply: Reply; title: string | undefined }[] = []
+      const found: ReplyInPost[] = []
       for (const id of wanted ? [wanted] : own.flatMap((post) => (post.replies > 0 && mayReadReplies(post) ? post.id : []))) {
         const { post, replies } = await call('feed.thread', { id })
         if (!mayReadReplies(post)) throw new VivimError('not-found')
-        found.push(...replies.map((reply) => ({ reply, title: post.content.title })))
+        const source = sourceOf(post)
+        found.push(...replies.map((reply) => ({ reply, postTitle: post.content.title, source })))
       }
       const [start, end] = [Number(cursor ?? 0), Number(cursor ?? 0) + limit]
       const page = found.sort((a, b) => b.reply.published - a.reply.published).slice(start, end)
       return {
-        items: await Promise.all(page.map(({ reply, title }) => replyOf(reply, title, filter))),
+        items: await Promise.all(page.map((one) => replyOf(one, filter))),
         next: end < found.length ? ownText`${end}` : null,
       }
     },

@@ -28,13 +28,18 @@ interface Range extends Place {
   end: number
 }
 
-export function excerptSourceOf(messages: Messages): ExcerptSource {
-  const texts = messages.flatMap(({ parts }) => textsOfParts(parts))
+export function excerptSourceIn(texts: readonly string[], bare: readonly string[]): ExcerptSource {
   const labels = texts.flatMap((text) =>
     Array.from(text.matchAll(labelledValue), ({ index, 1: value = '' }) => ({ text, index, value })),
   )
-  return { texts, labels, bare: bareSecretsIn(messages) }
+  return { texts, labels, bare }
 }
+
+export const excerptSourceOf = (messages: Messages): ExcerptSource =>
+  excerptSourceIn(
+    messages.flatMap(({ parts }) => textsOfParts(parts)),
+    bareSecretsIn(messages),
+  )
 
 function rangesOfWord({ texts }: ExcerptSource, word: string): Range[] {
   const ranges: Range[] = []
