@@ -87,10 +87,13 @@ async function scanned(...turn: Parameters<ReturnType<typeof claudeSession>['tur
 }
 
 it('removes the half of a token that a title holds', async () => {
-  const token = ['ghp', 'Zk3Vb8Nw2Qx7Lm4Rt9Yc5Hd1Jf6Sg0PaEuXo'].join('_')
-  await scanned(`Deploy:${'x'.repeat(50)},${token} please`, 'Looking.')
+  // No rule knows its form, so the half alone looks harmless.
+  const token = 'bramble27crumble64custard'
+  await scanned(`Deploy:${'x'.repeat(58)},${token} please`, 'Read.', bash('cat .env', `DB_PASSWORD=${token}`))
+  expect(JSON.stringify(await ada.call('conversations.list', {}))).toContain('bramble27crumb…')
   expect(await rowWith(token)).toBeDefined()
-  expect(await tool('list_conversations', { limit: 20 })).not.toContain(token.slice(4, 10))
+  expect(await tool('list_conversations', { limit: 20 })).not.toContain('bramble')
+  expect(await tool('search', { query: 'bramble27*' })).toBe(await tool('search', { query: 'bramble28*' }))
 })
 
 it('applies stored positions instead of reading the text again', async () => {

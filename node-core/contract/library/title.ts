@@ -15,6 +15,10 @@ export function titleFromText(text: string): string | undefined {
   return `${(space > MAX_LENGTH / 2 ? cut.slice(0, space) : cut).replace(/[\uD800-\uDBFF]$/, '')}…`.toWellFormed()
 }
 
+/** Replaces the word in which `titleFromText` had to cut `title`. `shown` is that title, possibly with other words replaced. */
+export const withoutCutWord = (title: string, shown: string, replacement: string): string =>
+  title.length === MAX_LENGTH + 1 ? shown.replace(/[!-Z\\^-~]+…$/, replacement) : shown
+
 /** What agents write before a plan that the user has approved. */
 const planLeadIn = /^\s*(?:please )?implement (?:the following|this|the) plan[:.]?[ \t]*(?:\n|$)/i
 /** Headings that every plan has. */

@@ -3,6 +3,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
+import { withoutCutWord } from '../../contract/library/title.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import type { Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
@@ -83,8 +84,12 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       }
       const withContext: RemoveCredentials = (own, bare = []) => remove([...own, ...others], [...bare, ...known])
       const read = []
-      for (const [at, document] of (await texts.documents(account, hits)).entries())
-        read.push(document && { text: document.text, redacted: await redactedText(document, withContext, stored[at]) })
+      for (const [at, document] of (await texts.documents(account, hits)).entries()) {
+        let redacted = document ? await redactedText(document, withContext, stored[at]) : ''
+        // No rule knows half a password. A harmless word is still found in the message that the title came from.
+        if (document && hits[at]?.role === documentRoles.title) redacted = withoutCutWord(document.text, redacted, REMOVED)
+        read.push(document && { text: document.text, redacted })
+      }
       return read
     }
 
