@@ -17,6 +17,7 @@ interface ProblemListDeps {
 
 /** Shorter than the time for which a relay keeps the mail between computers. */
 const NOT_SYNCED_MS = 14 * DAY
+const SERVER_BACKUP_MS = 7 * DAY
 
 /** The sample can be imported again. */
 async function hasSomethingToLose(call: ApiCall): Promise<boolean> {
@@ -27,6 +28,14 @@ async function hasSomethingToLose(call: ApiCall): Promise<boolean> {
   if (sample?.state !== 'importing' && conversations > (sample?.conversations ?? 0)) return true
   const { profile } = await call('profile.get', {})
   return Boolean(profile && profile.following + profile.followers > 0)
+}
+
+/** A server's backups hold this computer's conversations only while the two sync. */
+async function isBackedUpByServer(call: ApiCall, now: number): Promise<boolean> {
+  const { items } = await call('servers.list', {})
+  return items.some(
+    ({ here, lastBackup, lastSynced }) => !here && now - Math.min(lastBackup ?? 0, lastSynced ?? 0) < SERVER_BACKUP_MS,
+  )
 }
 
 async function deviceProblems(call: ApiCall): Promise<UserProblem[]> {
@@ -70,7 +79,8 @@ export function createProblemList(
   return {
     handlers: {
       async 'problems.list'(input, { account }) {
-        const all = await problems.list(account)
+        const isBackedUp = await isBackedUpByServer(apiOf(account), clock.now()).catch(() => false)
+        const all = (await problems.list(account)).filter(({ kind }) => kind !== 'no-backup' || !isBackedUp)
         const faults = all.filter(({ kind }) => !problemKinds[kind].isPrecaution)
         // A library that is too damaged to be counted must still get its list.
         const showsAll = faults.length < all.length && (input.all || (await hasSomethingToLose(apiOf(account)).catch(() => true)))

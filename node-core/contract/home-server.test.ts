@@ -5,6 +5,7 @@ import { composeFile, parseServerAddress } from './home-server.ts'
 it.each([
   ['192.168.1.10', '192.168.1.10:4747'],
   [' http://NAS.local:8747/ ', 'nas.local:8747'],
+  ['100.101.1.2', '100.101.1.2:4747'],
   ['172.31.0.2:1024', '172.31.0.2:1024'],
 ])('reads the server address “%s”', (typed, address) => {
   expect(parseServerAddress(typed)).toBe(address)
@@ -15,6 +16,8 @@ it.each([
   'nas',
   'nas.example',
   '172.32.0.1',
+  '100.63.0.1',
+  '100.128.0.1',
   '192.168.1.256',
   '10.0.0.010',
   'nas.local:443',

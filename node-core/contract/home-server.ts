@@ -4,7 +4,7 @@ import { DEFAULT_PORT } from './loopback-url.ts'
 
 /** The hosts that a node's own certificate authority may certify, apart from IPv6 and link-local addresses. */
 const PRIVATE_HOST =
-  /^((10\.\d+|127\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.){1,3}local)$/
+  /^((10\.\d+|127\.\d+|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.\d+\.\d+|([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.){1,3}local)$/
 
 /** Returns `HOST:PORT`, or undefined unless the text is a private IPv4 address or a `.local` name, with an optional port. */
 export function parseServerAddress(typed: string): string | undefined {

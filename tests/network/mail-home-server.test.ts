@@ -43,6 +43,7 @@ async function newServer() {
 const newLink = async () => (await laptop.call('pairings.create', { homeServer: server.address })).computerLink ?? ''
 const waiting = async () => (await laptop.call('pairings.list', {})).items[0]
 const listed = async () => (await laptop.call('servers.list', {})).items
+const problemKinds = async () => (await laptop.call('problems.list', { all: true })).items.map(({ kind }) => kind)
 const homeName = async () => (await laptop.call('computers.home', {})).name
 
 async function approve(): Promise<void> {
@@ -80,7 +81,10 @@ it('joins although the laptop and the server restart before the approval', async
   await laptop.start()
   await soon(server.page).toContain('Compare the numbers')
   await server.run(link)
+  expect(await problemKinds()).toContain('no-backup')
   await approve()
+  expect(await problemKinds()).not.toContain('no-backup')
+  expect(await listed()).toMatchObject([{ problems: [] }])
   expect((await server.call('account.get', {})).did).toBe(laptop.did)
 })
 

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { settingFromText, settings, validateSetting, variableOf } from '../../node-core/config/config.ts'
+import { composeFile } from '../../node-core/contract/home-server.ts'
 import { newServer } from '../../node-core/http/listeners/listener.ts'
 import { createService, freePort, inheritedEnvironment, programPath } from '../../resources/cluster/service.ts'
 import { testFolder } from '../kit/cleanup.ts'
@@ -63,6 +64,17 @@ describe('the Docker Compose deployment', () => {
       await expect(config(join(deploy, file), {})).rejects.toThrow(/Set [A-Z_]+/)
     },
   )
+
+  it('publishes the chosen port and mounts three volumes in a home server’s Compose file', async (context) => {
+    requiresPrograms(context, 'docker-compose')
+    const file = join(testFolder(), 'compose.yaml')
+    await writeFile(file, composeFile('nas.local:8747', 'vivim://pair/link', null))
+    expect((await config(file, { COMPOSE_PROJECT_NAME: 'vivim' }))['vivim']).toMatchObject({
+      ports: [{ published: '8747', target: 4747 }],
+      volumes: [{ target: '/data' }, { target: '/backups' }, { target: '/key' }],
+      environment: { VIVIM_HOME_SERVER: 'nas.local:8747', VIVIM_JOIN: 'vivim://pair/link', VIVIM_PASSPHRASE_FILE: '' },
+    })
+  })
 
   it('sets environment variables that make the HAProxy configuration valid', async (context) => {
     requiresPrograms(context, 'docker-compose', 'haproxy', 'openssl')

@@ -59,6 +59,7 @@ describe('the root certificate authority', () => {
     '192.168.1.5',
     '10.0.0.1',
     '172.31.255.255',
+    '100.64.0.1',
     '169.254.1.1',
     '127.0.0.1',
     'fd12::1',
@@ -69,7 +70,7 @@ describe('the root certificate authority', () => {
   ])('issues a certificate that verifies for the private address or local name %s', async (name) => {
     expect(await verdict([name, 'other.local'], name)).toBe('ok')
   })
-  it.each(['8.8.8.8', '172.32.0.1', '100.64.0.1', '2001:db8::1', 'example.org', 'local.example.org', 'notlocal'])(
+  it.each(['8.8.8.8', '172.32.0.1', '100.128.0.1', '2001:db8::1', 'example.org', 'local.example.org', 'notlocal'])(
     'has name constraints that make a certificate for the public address or name %s fail verification',
     async (name) => {
       expect(await verdict([name], name)).toBe('permitted subtree violation')

@@ -59,7 +59,7 @@ const ecdsaWithSha256 = '1.2.840.10045.4.3.2'
 const commonName = '2.5.4.3'
 
 /** Creates a root with display name `name`. `now` is in Unix milliseconds. */
-export function makeRoot(name: string, now: number, random: RandomBytes): Root {
+export function makeRoot(name: string, now: number, random: RandomBytes, ranges: readonly string[] = permitted.addresses): Root {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const subject = nameOf(name)
   const certificate = issue({
@@ -72,7 +72,7 @@ export function makeRoot(name: string, now: number, random: RandomBytes): Root {
     extensions: [
       extension(id_ce_basicConstraints, true, new BasicConstraints({ cA: true, pathLenConstraint: 0 })),
       extension(id_ce_keyUsage, true, new KeyUsage(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign)),
-      extension(id_ce_nameConstraints, true, constraints()),
+      extension(id_ce_nameConstraints, true, constraints(ranges)),
       extension(id_ce_subjectKeyIdentifier, false, new SubjectKeyIdentifier(keyIdOf(publicKey))),
     ],
   })
@@ -104,6 +104,15 @@ export function makeLeaf(root: Root, names: readonly string[], now: number, rand
     ],
   })
   return { key: privateKey.export({ format: 'pem', type: 'pkcs8' }).toString(), cert: leaf.toString() }
+}
+
+/** Whether the root's name constraints list an IPv4 range. */
+export function permitsRange({ certificate }: Root, range: string): boolean {
+  const { extensions } = AsnConvert.parse(certificate.raw, Certificate).tbsCertificate
+  const value = extensions?.find(({ extnID }) => extnID === id_ce_nameConstraints)?.extnValue
+  return Boolean(
+    value && AsnConvert.parse(value, NameConstraints).permittedSubtrees?.some(({ base }) => base.iPAddress === range),
+  )
 }
 
 /** Serializes a root for the keychain: 2-byte key length, PKCS #8 key, certificate. */
@@ -150,9 +159,9 @@ function issue({ issuer, subject, publicKey, by, serial, validity, extensions }:
   return new X509Certificate(new Uint8Array(AsnConvert.serialize(whole)))
 }
 
-function constraints(): NameConstraints {
+function constraints(ranges: readonly string[]): NameConstraints {
   const bases = [
-    ...permitted.addresses.map((iPAddress) => new GeneralName({ iPAddress })),
+    ...ranges.map((iPAddress) => new GeneralName({ iPAddress })),
     ...permitted.names.map((dNSName) => new GeneralName({ dNSName })),
   ]
   return new NameConstraints({ permittedSubtrees: new GeneralSubtrees(bases.map((base) => new GeneralSubtree({ base }))) })

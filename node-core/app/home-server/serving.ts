@@ -86,6 +86,7 @@ export function createServing(
       lastBackup: (await call('backups.schedule', {})).last?.created ?? null,
       // The laptop has its own list of the problems between devices.
       problems: items
+        .filter(({ kind }) => kind !== 'home-replaced')
         .filter(({ kind }) => problemKindOf(kind)?.screen !== '/settings/devices' && !problemKindOf(kind)?.isPrecaution)
         .slice(0, MAX_PROBLEMS),
     }).catch(ignoreErrors('event-revoked'))

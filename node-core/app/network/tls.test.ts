@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
-import { makeLeaf, makeRoot } from '../../adapters/x509/certificates.ts'
+import { makeLeaf, makeRoot, packRoot } from '../../adapters/x509/certificates.ts'
 import { leafLifetime } from '../../adapters/x509/policy.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -46,6 +46,13 @@ describe('the node’s self-issued TLS certificate', () => {
     expect(first.root?.fingerprint).toBe(new X509Certificate(Buffer.from(first.root?.bytes ?? [])).fingerprint256)
     const other = await tlsFromLocalCa({ ...at, owner: `${owner.slice(0, -1)}J` as Did })
     expect(other.root?.fingerprint).not.toBe(first.root?.fingerprint)
+  })
+
+  it('names a VPN address only if its root permits that', async () => {
+    const names = () => ['10.0.0.1', '100.101.1.2', 'nas.local']
+    expect((await tlsFromLocalCa({ ...at, names })).names).toEqual(names())
+    await at.keychain.set(`tls:${owner}`, packRoot(makeRoot('older', at.clock.now(), at.random, ['10.0.0.0/8'])))
+    expect((await tlsFromLocalCa({ ...at, names })).names).toEqual(['10.0.0.1', 'nas.local'])
   })
 
   it('is reissued when the machine’s IP addresses change, and when two thirds of the certificate’s lifetime have passed', async () => {

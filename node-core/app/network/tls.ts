@@ -8,7 +8,7 @@ import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { isIP, isIPv6 } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
-import { leafLifetime, permitted } from '../../adapters/x509/policy.ts'
+import { leafLifetime, permitted, vpnRange } from '../../adapters/x509/policy.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Config } from '../../config/config.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -73,12 +73,15 @@ export interface LocalTlsDeps {
 
 /** Issues a certificate from the local CA for all of this machine's private addresses. */
 export async function tlsFromLocalCa(parts: LocalTlsDeps): Promise<NodeTls> {
-  const { keychain, clock, random, scheduler, names = machineNames } = parts
-  const { makeLeaf, makeRoot, packRoot, unpackRoot } = await import('../../adapters/x509/certificates.ts')
+  const { keychain, clock, random, scheduler, names: wanted = machineNames } = parts
+  const { makeLeaf, makeRoot, packRoot, permitsRange, unpackRoot } = await import('../../adapters/x509/certificates.ts')
   const entry = `tls:${parts.owner}`
   const kept = await keychain.get(entry)
   const root = kept ? unpackRoot(kept) : makeRoot(`VIVIM ${parts.name}`.slice(0, 60), clock.now(), random)
   if (!kept) await keychain.set(entry, packRoot(root))
+  // One name outside the root's constraints would invalidate the whole certificate.
+  const isExcluded = addressList(permitsRange(root, vpnRange) ? [] : [vpnRange])
+  const names = (): string[] => wanted().filter((name) => !(isIP(name) && isExcluded(name)))
   let named = names()
   // Include the root in the chain so new clients can show its fingerprint.
   const issue = (subjects: readonly string[]): TlsPair => {
@@ -142,7 +145,8 @@ function certificateNames({ cert }: TlsPair): string[] {
 
 /** This machine's name and addresses and the `configured` hosts, limited by the CA's name constraints. */
 export function machineNames(configured: readonly string[] = []): string[] {
-  const allowed = addressList(permitted.addresses)
+  // A phone on the same Wi-Fi may not be in the VPN, so such an address counts only if it is configured.
+  const allowed = addressList(permitted.addresses.filter((range) => range !== vpnRange))
   const addresses = Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])
     .map(({ address }) => address.replace(/%.*$/, ''))

@@ -27,6 +27,7 @@ export function OtherComputers() {
   const prefer = useWrite(computers['computers.prefer'], { onSuccess: useReload('social') })
   const action = useWrite(computers['computers.remember'], { onSuccess: useReload('social') })
   const [pending, save] = usePendingValue(action)
+  const [pendingPreference, savePreference] = usePendingValue(prefer)
   if (items.length === 0) return null
   if (!mayChange) return <ComputerStates items={items} />
   const error = action.error ?? prefer.error
@@ -37,8 +38,8 @@ export function OtherComputers() {
         label={
           preferred && !preferred.here ? text('repair.home.prefer.other', { name: preferred.name }) : text('repair.home.prefer')
         }
-        checked={Boolean(preferred)}
-        onChange={({ target }) => prefer.mutate(target.checked ? {} : { device: null })}
+        checked={pendingPreference ? pendingPreference.device !== null : Boolean(preferred)}
+        onChange={({ target }) => savePreference(target.checked ? {} : { device: null })}
       />
       {!preferred?.here && (
         <Checkbox

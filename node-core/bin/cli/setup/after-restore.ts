@@ -11,6 +11,10 @@ import { startBackups } from './protection.ts'
 
 async function offerRevoking(context: Context, node: NodeClient): Promise<void> {
   const { terminal, signal } = context
+  if ((await node.call('servers.list', {}, signal)).items.length > 0)
+    return terminal.say(
+      '\nYour home server may have changes from after this backup, and revoking their computer now would drop them. Start VIVIM, wait until “vivim device servers” shows a new sync, then use “vivim device revoke”. If the server is lost, do not wait.',
+    )
   const others = (await node.call('devices.list', {}, signal)).items.filter(
     ({ current, state, kind }) => !current && state === 'active' && (kind === 'desktop' || kind === 'server'),
   )

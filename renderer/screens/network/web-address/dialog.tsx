@@ -1,5 +1,6 @@
 /** “Get a web address”: chooses a program, follows its sign-in, and checks the result. */
 import { useEffect, useRef, useState } from 'react'
+import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { type TunnelStatus, tunnel } from '../../../../node-core/contract/api/tunnel.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { includesLevel } from '../../../../node-core/contract/tunnel.ts'
@@ -28,6 +29,9 @@ export default function WebAddressDialog({ purpose, close }: Props) {
   // Only the owner on the node's own computer may read this.
   const { data: programs, error } = useRead(tunnel['tunnel.programs'], {}, { watch: true })
   const status = useTunnel(programs !== undefined)
+  const home = useRead(delivery['delivery.status'], {}).data?.home
+  // Only the home node serves links and the profile.
+  const isForOtherComputer = neededLevel[purpose] !== 'devices' && home?.device && !home.here
   const step = useRef<HTMLDivElement>(null)
   const stage = `${status?.state} ${status?.problem?.step} ${status?.problem?.link} ${status?.level}`
   // biome-ignore lint/correctness/useExhaustiveDependencies: each stage removes the button that had the focus.
@@ -35,7 +39,9 @@ export default function WebAddressDialog({ purpose, close }: Props) {
   return (
     <Modal title={text('address.get')} close={close}>
       <div ref={step} tabIndex={-1} data-autofocus className={`${css.stack} ${css.focusable}`}>
-        {isVivimError(error, 'forbidden') ? (
+        {isForOtherComputer ? (
+          <p>{text('address.at-home', { name: home.name ?? '' })}</p>
+        ) : isVivimError(error, 'forbidden') ? (
           <p>{text('address.elsewhere')}</p>
         ) : !programs || !status ? (
           <Pending error={error} />
