@@ -17,6 +17,8 @@ import type { Uploader } from './uploader.ts'
 
 /** The pause between two mails to one recipient. It doubles for as long as messages keep coming. */
 const GAP_MS = { first: 250, most: 4000 }
+/** Pairing by mail waits for each answer, so a longer pause would batch nothing. Relays take about one mail a second. */
+const MOST_INTRODUCTION_GAP_MS = 1000
 /** A burst ends this long after a pause. A busy computer hands over messages more slowly than the first pause lasts. */
 const BURST_ENDS_MS = 1000
 /** How long an item that nobody wrote waits for another mail to its recipient, who may be watching or is away. */
@@ -104,7 +106,8 @@ export async function openSpool(
       const isBurst = !last || clock.monotonic() < batch.quietAt + BURST_ENDS_MS
       batch.quietAt = 0
       await upload([batch.to], items, signal)
-      batch.gap = isBurst ? Math.min(Math.max(2 * batch.gap, GAP_MS.first), GAP_MS.most) : GAP_MS.first
+      const most = items.every(({ kind }) => kind === 'introduction') ? MOST_INTRODUCTION_GAP_MS : GAP_MS.most
+      batch.gap = isBurst ? Math.min(Math.max(2 * batch.gap, GAP_MS.first), most) : GAP_MS.first
       batch.quietAt = clock.monotonic() + batch.gap
     }
     const done = batch.entries.splice(0)
