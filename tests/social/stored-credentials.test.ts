@@ -171,3 +171,28 @@ it('hides such a word in a post’s title, in its fix and in a reply’s quotati
   ])
   expect(JSON.stringify(answers)).not.toContain('hazel')
 })
+
+describe('half a password at the end of a cut title', () => {
+  const prompt = `Deploy ${'x'.repeat(58)},sorrel27crumble64custard please`
+  let items: ConversationId[]
+  beforeAll(async () => {
+    items = [await scanned(prompt, 'Set DB_PASSWORD=sorrel27crumble64custard')]
+  })
+
+  it('is not shared', async () => {
+    const { content } = await ada.call('shares.preview', { items })
+    expect(content.title).toBe('Deploy …')
+  })
+
+  it('is not found by an assistant in a post that has it', async () => {
+    const circle = [await circleOf(ada, 'Operators', [])]
+    const source = { items, title: `${prompt.slice(0, 80)}…` }
+    const keep = (await ada.call('shares.preview', source)).redactions.map(({ id }) => id)
+    await publish(ada, '', { circles: circle }, { ...source, keep })
+    const find = async (q: string, withoutSecrets = true) =>
+      JSON.stringify(await ada.call('search.find', { q, circle, withoutSecrets }))
+    expect(await find('deploy', false)).toContain('sorrel27crumbl…')
+    expect(await find('deploy')).not.toContain('sorrel')
+    expect(await find('sorrel27*')).toBe(await find('sorrel28*'))
+  })
+})

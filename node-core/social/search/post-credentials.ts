@@ -3,6 +3,7 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { withoutCutWord } from '../../contract/library/title.ts'
 import { bareSecrets, findCredentials } from '../../library/redaction/index.ts'
 import { CREDENTIAL_RULES, type Position } from '../../text/found-credentials.ts'
 import type { Passage } from './passages.ts'
@@ -34,6 +35,13 @@ export function createPostCredentials(
       whole.passages.map(({ text }) => text),
       bareSecrets(whole.content.units),
     )
+    // No rule detects half a password at the end of a cut title, which is the first passage.
+    const { title = '' } = whole.content
+    const start = Math.max(withoutCutWord(title, title, '').length, positions.findLast(({ at }) => at === 0)?.end ?? 0)
+    if (start < title.length) {
+      positions.push({ at: 0, start, end: title.length, text: '…' })
+      positions.sort((a, b) => a.at - b.at)
+    }
     // A search must also work on a full disk.
     if (isKept) await cache.put(account, post.id, { stamp: stampOf(post), positions }).catch(ignoreErrors())
     return positions

@@ -10,6 +10,7 @@ import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contrac
 import { agentSources } from '../../../contract/library/agent-sources.ts'
 import { textsSetAside } from '../../../contract/library/set-aside.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
+import { withoutCutWord } from '../../../contract/library/title.ts'
 import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
 import { type Call, decoded, type Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
@@ -282,6 +283,8 @@ export async function selectUnits(
       // The API's messages hold the stored parts.
       return decoded(page).items as unknown as Message[]
     })
+  // No rule would detect half a secret.
+  title &&= withoutCutWord(title, title, '…').replace(/^…$/, '') || undefined
   omitted += shared.filter((own) => own.length === 0).length
   const sharedCalls = shared.flat().filter(({ id }) => agentCalls.has(id)).length
   return {
