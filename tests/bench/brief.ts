@@ -16,7 +16,8 @@ import { readOptions } from './kit/options.ts'
 import { memoryOf } from './kit/served.ts'
 import { fillHome } from './kit/sessions.ts'
 
-const IDLE_MS = 45_000
+/** Long enough for the first scan for credentials to finish, and for its thread to end. */
+const IDLE_MS = 120_000
 const { size, seed, rounds, textOf } = readOptions({ size: 20, seed: 1, rounds: 7 }, [], ['sessions', 'against'])
 const plain = { passphraseFile: null }
 type Samples = Record<'coldMs' | 'coldCpuMs' | 'warmMs' | 'idleMegabytes', number[]>
