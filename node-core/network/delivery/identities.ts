@@ -194,6 +194,8 @@ export function createIdentities(
       signers.delete(account)
     },
     isHome: async (account: Did): Promise<boolean> => (await get(account))?.here === true,
+    isRevoked: async (account: Did, device: Did): Promise<boolean> =>
+      Boolean((await credentialsOf(account)).devices.get(device)?.revoked),
     canSign: async (account: Did): Promise<boolean> =>
       (await get(account)) !== undefined && (await credentialsOf(account)).chain !== undefined,
     async activate(batch: RecordBatch, account: Did): Promise<void> {

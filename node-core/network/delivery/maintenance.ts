@@ -123,6 +123,8 @@ export function createMaintenance(
     },
     async keepHomeRole(account, former) {
       identities.invalidate(account)
+      // A revoked node is still pairing by mail, which the other computer answers only while it is the home node.
+      if (await identities.isRevoked(account, former)) return review(account)
       if ((await identities.describeHome(account)).device === former && (await identities.canSign(account)))
         await withAllowance('protective', () => claimHome(account))
     },
