@@ -142,7 +142,7 @@ export function createWriter(deps: WriterDeps): Writer {
       await sayForks(account)
       return outcomes
     },
-    // Signing again would leave out the damaged parts for good.
+    // Signing again would lose the damaged parts permanently.
     redate: async (account, latest) => ((await openDamage(storage, account)).length > 0 ? 0 : await log.redate(account, latest)),
     async refill(account, chunks) {
       const taken = await refill(storage, account, keyring.keysOf(account).sealer, projections, chunks)

@@ -155,7 +155,11 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
   const [isLost, setIsLost] = useState(true)
   const revoke = useRevokeDevice(!isLost)
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
-  const server = useHomeServers().find(({ id }) => id === did)
+  const servers = useHomeServers()
+  const server = servers.find(({ id }) => id === did)
+  // A restored computer has a new grant, and may lack what the lost one sent to the server.
+  const since = useDevices().data?.find((one) => one.current)?.granted ?? 0
+  const isBehindServer = servers.some(({ here, lastSynced }) => !here && (lastSynced ?? 0) < since)
   // Every node without the desktop app has the kind `server`, also on a laptop.
   const shownKind = server ? 'server' : kind === 'server' ? 'desktop' : kind
   const close = () => setAsking(undefined)
@@ -213,6 +217,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
         >
           <p>{text('devices.revoke.text')}</p>
           {server && <p>{text('server.revoke')}</p>}
+          {isBehindServer && <p>{text('server.revoke.behind')}</p>}
           <WasItLost isLost={isLost} change={setIsLost} />
         </Confirm>
       )}
