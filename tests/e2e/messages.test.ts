@@ -127,7 +127,9 @@ it('delivers group chat messages between a browser, a paired phone and the comma
   expect((await bo.machine.done(['message', 'list', 'Picnic'])).stdout).toMatch(/Got it.*From the terminal/s)
   await phone.page.getByRole('link', { name: /^Picnic/ }).click()
   await shows(phone, 'Got it')
-  await say(phone, 'From the phone')
+  // On a touch screen, Enter starts a new line.
+  await field(phone).fill('From the phone')
+  await phone.page.getByRole('button', { name: 'Send', exact: true }).click()
   await shows(ada, 'From the phone')
   await accessible(phone.page)
 
