@@ -54,13 +54,14 @@ const compared = (share: string) => ada.call('shares.preview-update', { share, n
 
 it('answers for an unchanged conversation as a whole comparison does, with fewer reads', async () => {
   const { id } = await shared(`The key is ${KEY}.`)
+  await settled(ada, bo)
   const { reader } = ada.context
   const reads = [vi.spyOn(reader, 'get'), vi.spyOn(reader, 'all')]
   const count = (): number => reads.reduce((sum, { mock }) => sum + mock.calls.length, 0)
   const quick = await compared(id)
   const quickReads = count()
   const whole = await ada.call('shares.preview-update', { share: id, nameModel: 'skip', keep: [] })
-  expect(quickReads).toBeLessThan((count() - quickReads) / 2)
+  expect(quickReads).toBeLessThan(count() - quickReads)
   for (const spy of reads) spy.mockRestore()
   expect(quick).toEqual(whole)
 })

@@ -175,7 +175,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
   async function isIncomplete(account: Did): Promise<boolean> {
     const { id } = context.accountOf(account)
     const followed = given.followed(id)
-    if (followed.length === 0 && (await delivery.otherComputers(account)).length === 0) return false
+    // This is only a note beside a search, which a damaged grant must not stop.
+    const others = await delivery.otherComputers(account).catch(ignoreErrors('storage-corrupt'))
+    if (followed.length === 0 && !others?.length) return false
     // A node that reads no mail learns of new conversations only by dialling.
     const isInformed = phase !== 'created' || followed.some(({ lastSynced, trouble }) => lastSynced !== null && !trouble)
     return !isInformed || (await given.lacking(id)) > 0
