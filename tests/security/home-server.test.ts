@@ -1,4 +1,4 @@
-/** Who may manage a home server, and whose word about it counts. */
+/** Authorization for managing a home server and for reporting its state. */
 
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'

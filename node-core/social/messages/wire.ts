@@ -162,7 +162,7 @@ export const resendMessage = defineMessage(
 )
 export type Resend = z.output<typeof resendMessage.schema>
 
-/** Says that the sender is typing. @since 0.1.0 */
+/** A typing indicator. @since 0.1.0 */
 export const typingRequest = defineRequest(
   'chats.typing',
   { control: 'It is sent only to those whom the send gate lets pass.' },

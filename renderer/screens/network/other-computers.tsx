@@ -18,7 +18,7 @@ export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
   ))
 }
 
-/** What the account's other computers have confirmed, which one is the preferred home, and whether this one takes over. */
+/** The sync state of the account's other computers, and the settings for the home node. */
 export function OtherComputers() {
   const text = useText()
   const items = useOtherComputers()
