@@ -277,7 +277,8 @@ describe('unique marker words planted in user data', () => {
     const before = await holding(sought)
     // Control: before the deletion, every word is found, also in the search index.
     expect(new Set(before.flatMap(({ words }) => words)).size).toBe(18)
-    expect(new Set(before.map(({ table }) => table))).toEqual(
+    // The cache has some of them only if the node has been idle.
+    expect(new Set(before.map(({ table }) => table).filter((table) => table !== 'cached'))).toEqual(
       new Set(['chunk', 'conversation', 'conversation_tree', 'facet', 'search_block', 'note']),
     )
 

@@ -11,6 +11,7 @@ import { idleTimers } from '../kit/nodes/idle-timers.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
+import { lookInto } from '../kit/store/opened-store.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'vivim-home-'))
 const { after, runIdleWork } = idleTimers()
@@ -195,4 +196,16 @@ describe('half a password at the end of a cut title', () => {
     expect(await find('deploy')).not.toContain('sorrel')
     expect(await find('sorrel27*')).toBe(await find('sorrel28*'))
   })
+})
+
+it('erases the result before a node stops right after the deletion', async () => {
+  const conversation = await scanned('Show it', 'Read.', bash('cat .env', 'DB_PASSWORD=sloe58jam'))
+  const { id } = (await rowWith('sloe58jam')) ?? expect.unreachable()
+  const others = (await rows()).filter((row) => row.id !== id)
+  await ada.call('conversations.delete', { conversation })
+  await ada.stop()
+  const db = lookInto(ada.data)
+  const left = db.prepare('SELECT 1 FROM cached WHERE collection = ?').all(FACTS_COLLECTION)
+  db.close()
+  expect(left).toHaveLength(others.length)
 })

@@ -39,6 +39,8 @@ export interface FactsCache {
   keep(shown: VisibleConversation, made: Pick<Parts, 'checked'> | Pick<Parts, 'credentials'>): Promise<void>
   /** Soon erases what came from deleted content. */
   sweep(account: AccountRef): void
+  /** Runs the waiting sweeps at once. */
+  finishSweeps(): Promise<void>
 }
 
 /** Raise the first number when a rule of the summary changes. */
@@ -51,7 +53,10 @@ const stampOf = ({ id, version }: Versioned): number => (Math.abs(version) % 2 *
 const keyOf = (id: number, part: keyof Parts): string => (part === 'facts' ? `${id}` : `${id}/${part}`)
 const parts = ['facts', 'turns', 'checked', 'credentials'] as const
 
-export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 'storage'>, library: Library): FactsCache {
+export function createFactsCache(
+  context: ContextWith<'accounts' | 'clock' | 'scheduler' | 'storage'>,
+  library: Library,
+): FactsCache {
   const tasks = context.scheduler.scope('erasing the facts of deleted sessions')
   const cache = createCache<Row>(context, {
     name: FACTS_COLLECTION,
@@ -68,7 +73,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
   const heldBy = (account: number, id: number, upTo?: number): Promise<Held> => visibleExtent(context.reader, account, id, upTo)
 
   async function eraseStale({ id: account, did }: AccountRef): Promise<void> {
-    if (await cache.isEmpty(did)) return
+    if (!context.accounts().some(({ id }) => id === account) || (await cache.isEmpty(did))) return
     const sql = 'SELECT id, version FROM conversation WHERE account = ? AND state = ?'
     const current = new Map(
       (await context.reader.all<Versioned>(sql, [account, states.shown])).map((row) => [row.id % IDS, stampOf(row)]),
@@ -120,6 +125,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
   return {
     known,
     sweep,
+    finishSweeps: tasks.idle,
     keep,
     of: (shown, part, from = library) =>
       inTurn(`${shown.account.id}/${shown.row.id}`, async () => {

@@ -139,7 +139,7 @@ export function createSessions(
     factsOf,
     open: async (call, id) => opener.open(await find(call, id)),
     blame,
-    tasks: createReadAhead(context, { library, cache, mayRun: mayWorkAhead }),
+    tasks: [{ stop: cache.finishSweeps }, ...createReadAhead(context, { library, cache, mayRun: mayWorkAhead })],
     openAccount: cache.sweep,
     closeAccount: opener.release,
     stop: opener.release,
