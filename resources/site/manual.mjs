@@ -5,10 +5,12 @@ import { basename, join, posix } from 'node:path'
 import { micromark } from 'micromark'
 import { gfm, gfmHtml } from 'micromark-extension-gfm'
 import { root } from '../scripts/runtime.mjs'
+import { commandReference } from './command-reference.ts'
 import { messageReference } from './message-reference.ts'
 import { manualPage } from './pages.mjs'
 
-const MESSAGE_TYPES = 'docs/reference/message-types.md'
+/** @type {Record<string, (root: string) => string | Promise<string>>} Pages that continue with a generated list. */
+const generators = { 'docs/reference/commands.md': commandReference, 'docs/reference/message-types.md': messageReference }
 
 /** A heading's fragment, as GitHub makes it. */
 export const anchorOf = (/** @type {string} */ heading) =>
@@ -42,7 +44,7 @@ export async function writeManual(site, { repository, version }) {
       return `<img class="picture" src="${basename(path)}"`
     }
     mkdirSync(folder, { recursive: true })
-    const markdown = readFileSync(join(root, page), 'utf8') + (page === MESSAGE_TYPES ? await messageReference(root) : '')
+    const markdown = readFileSync(join(root, page), 'utf8') + ((await generators[page]?.(root)) ?? '')
     const body = micromark(markdown, { extensions: [gfm()], htmlExtensions: [gfmHtml()] })
       .replaceAll(/<a href="([^"]*)">(.*?)<\/a>/gs, link)
       .replaceAll(/<img src="([^"]*)"/g, picture)

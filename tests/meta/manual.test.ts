@@ -38,23 +38,6 @@ it('lists every page in the index of its folder', () => {
   expect(pages.filter((path) => path.startsWith('docs') && !path.endsWith('README.md') && !isListed(path))).toEqual([])
 })
 
-it('lists every command (run this file with -u to write the page)', async () => {
-  const all = topics.flatMap(({ title, commands }) => commands.map((command) => ({ ...command, title })))
-  const entries = [...Map.groupBy(all, ({ name }) => name.split(' ')[0])].map(([word, group]) => {
-    const main = group.find(({ name }) => name === word)
-    const others = group.filter((command) => command !== main).map(({ name }) => `\`${name.slice(word.length + 1)}\``)
-    const usage = `\`${`vivim ${word} ${main?.words ?? ''}`.trim()}\``
-    const described = main ? `${usage} ${main.summary}.` : usage
-    const subcommands = others.length > 0 ? ` ${main ? 'Subcommands:' : 'takes'} ${others.join(', ')}.` : ''
-    return { title: (main ?? group[0]).title, line: `- ${described}${subcommands}` }
-  })
-  const sections = topics.map(({ title }) =>
-    [`## ${title}`, '', ...entries.filter((entry) => entry.title === title).map(({ line }) => line), ''].join('\n'),
-  )
-  const [introduction] = read('docs/reference/commands.md').split('\n## ')
-  await expect([introduction, ...sections].join('\n')).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'))
-})
-
 it('names only commands that exist', () => {
   const known = new Set(['help', ...topics.flatMap(({ commands }) => commands.map(({ name }) => name.split(' ')[0]))])
   const named = pages.flatMap((page) => captures(read(page), /(?:^|`)vivim ([a-z][a-z-]*)/gm))
@@ -84,6 +67,7 @@ it('publishes every page with working links and pictures', async () => {
   const published = (name: string) => readFileSync(join(folder.path, name), 'utf8')
   expect(published('reference/index.html')).toContain('href="https://example.org/vivim/blob/v1.0.0/ARCHITECTURE.md"')
   expect(published('reference/message-types.html')).toContain('id="peoplefollow"')
+  expect(published('reference/commands.html')).toContain('<code>vivim backups now</code>')
   const written = globSync('*/*.html', { cwd: folder.path })
   expect(written).toHaveLength(pages.filter((page) => page.startsWith('docs')).length)
   for (const page of written)
