@@ -119,6 +119,14 @@ it('schedules backups only to a folder that exists', async () => {
   await expect.poll(() => node.call('backups.schedule', {})).toMatchObject({ folder: null, keep: 5 })
 })
 
+it('shows the date of the next backup', async () => {
+  await node.call('backups.set-schedule', { folder: await testFolder(), every: 168, keep: 1 })
+  await node.call('backups.run', {})
+  const { next } = await node.call('backups.schedule', {})
+  await openSetting(node, 'Automatic backups')
+  await screen.findByText(new Date(next ?? 0).toLocaleDateString('en', { dateStyle: 'medium' }), { exact: false })
+})
+
 it('keeps a backup interval that the form does not offer', async () => {
   await node.call('backups.set-schedule', { folder: await testFolder(), every: 30, keep: 5 })
   await openSetting(node, 'Automatic backups')

@@ -171,7 +171,9 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   )
   const added = done.programs.filter(({ problem }) => !problem)
   if (added.length > 0 && !terminal.json)
-    terminal.say(`Added to ${added.map(nameOf).join(', ')}. Restart them. “vivim setup --undo” removes it.`)
+    terminal.say(
+      `Added to ${added.map(nameOf).join(', ')}. Restart ${added.length === 1 ? 'it' : 'them'}. “vivim setup --undo” removes it.`,
+    )
   const { failures, continues } = await waitForHistory(context, library, asksFirst)
   if (continues) notes.push(CONTINUES)
   const search = await library.use((node) => firstSearch(context, node), true)

@@ -122,7 +122,7 @@ function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups 
         </Fact>
         {next !== null && (
           <Fact name={text('settings.backup.own.next')}>
-            <TimeAgo time={next} />
+            {intl.formatDate(next, { dateStyle: 'medium', timeStyle: 'short' })}
           </Fact>
         )}
       </Facts>
