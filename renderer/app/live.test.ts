@@ -137,6 +137,22 @@ describe('the tabs of one browser', () => {
   })
 })
 
+it.each([
+  ['ends', 1000, 1100],
+  ['has taken three seconds', 60_000, 3100],
+])('delays a social reload until the previous one %s', async (_, takesMs, nextAtMs) => {
+  const queries = new QueryClient()
+  queries.invalidateQueries = vi.fn(() => new Promise<void>((resolve) => setTimeout(resolve, takesMs)))
+  const invalidate = createInvalidator(queries, new AbortController().signal)
+  for (let elapsed = 50; elapsed < nextAtMs; elapsed += 50) {
+    invalidate(['feed'])
+    await vi.advanceTimersByTimeAsync(50)
+  }
+  expect(queries.invalidateQueries).toHaveBeenCalledTimes(1)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(queries.invalidateQueries).toHaveBeenCalledTimes(2)
+})
+
 describe('a page that is still loading', () => {
   it.each([
     ['refetches its data if the account changed after loading began but before the server event stream opened', 200, true],

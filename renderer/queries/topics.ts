@@ -32,6 +32,8 @@ const nodeResources = new Set([
 const groupedKeys: readonly QueryKey[] = [['conversations', 'list'], ['conversations', 'one'], ['facets'], ['stars']]
 /** An import emits many events per second, so log changes are collected for longer. */
 const delaysMs = { log: 1000, social: 100 }
+/** A social reload cancels the previous one, so it first waits up to this long. Otherwise a busy node's answers never show. */
+const MAX_RELOAD_WAIT_MS = 3000
 
 /** The start of the key of every query of `method`. */
 export function keyOf({ http }: Method): QueryKey {
@@ -41,16 +43,19 @@ export function keyOf({ http }: Method): QueryKey {
 
 /** Returns a function that takes log event types and social topics, and invalidates their queries in batches. */
 export function createInvalidator(queries: QueryClient, signal: AbortSignal): (topics: readonly string[]) => void {
-  const batch = (milliseconds: number, invalidate: (resources: Set<string>) => void) => {
+  const batch = (milliseconds: number, invalidate: (resources: Set<string>) => unknown) => {
+    let reloaded: Promise<unknown> | undefined
     let waiting: Set<string> | undefined
     return (resources: readonly string[]): void => {
       if (resources.length === 0) return
       if (!waiting) {
         const collected = new Set<string>()
         waiting = collected
-        setTimeout(() => {
+        setTimeout(async () => {
+          await reloaded
           waiting = undefined
-          if (!signal.aborted) invalidate(collected)
+          if (signal.aborted) return
+          reloaded = Promise.race([invalidate(collected), new Promise((resolve) => setTimeout(resolve, MAX_RELOAD_WAIT_MS))])
         }, milliseconds)
       }
       for (const resource of resources) waiting.add(resource)
@@ -68,7 +73,7 @@ export function createInvalidator(queries: QueryClient, signal: AbortSignal): (t
   })
   const social = batch(delaysMs.social, (resources) => {
     const isStale = (resource: string): boolean => resources.has(resource) || !listed.has(resource)
-    void queries.invalidateQueries({ queryKey: ['social'], predicate: ({ queryKey }) => isStale(String(queryKey[1])) })
+    return queries.invalidateQueries({ queryKey: ['social'], predicate: ({ queryKey }) => isStale(String(queryKey[1])) })
   })
   return (topics) => {
     for (const topic of topics) {
