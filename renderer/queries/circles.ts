@@ -1,6 +1,7 @@
 import { useEffect, useMemo } from 'react'
 import { type Circle, circles } from '../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../node-core/contract/api/social/feed.ts'
+import { notifications } from '../../node-core/contract/api/social/notifications.ts'
 import { useEntryState } from '../app/entry-state.ts'
 import { useProfile, useRead, useWrite } from './social.ts'
 
@@ -12,23 +13,26 @@ export function useJoinedCircles(): Circle[] | undefined {
 }
 
 /**
- * Marks a circle's posts as seen while they are shown, including those that arrive meanwhile. A hidden tab shows nothing.
+ * Marks a circle's posts as seen while it is open, including those that arrive meanwhile. A hidden tab shows nothing.
  * Returns the oldest post that was unread when this visit began.
  */
-export function useMarkSeen(circle: string, isShown: boolean): string | undefined {
+export function useMarkSeen(circle: string): string | undefined {
   const { data, isFetching } = useRead(feed['feed.unread'], {})
   const [visit, begin] = useEntryState<{ oldest: string | undefined } | undefined>('unread', undefined)
   if (!visit && data && (!isFetching || data.circles?.[circle])) begin({ oldest: data.oldest?.[circle] })
   const { mutate } = useWrite(feed['feed.mark-seen'])
-  const unread = isShown && data?.circles?.[circle]
+  const unread = data?.circles?.[circle]
+  // Only the newest posts are counted, but an older one that arrives late also makes a notification.
+  const latest = useRead(notifications['notifications.list'], { limit: 1 }).data?.items[0]
+  const notice = latest?.kind === 'share' && latest.circle?.id === circle && !latest.read && latest.id
   useEffect(() => {
-    if (!unread) return
+    if (!unread && !notice) return
     const mark = (): void => {
       if (document.visibilityState !== 'hidden') mutate({ circle })
     }
     mark()
     document.addEventListener('visibilitychange', mark)
     return () => document.removeEventListener('visibilitychange', mark)
-  }, [circle, unread, mutate])
+  }, [circle, unread, notice, mutate])
   return visit?.oldest
 }

@@ -5,7 +5,8 @@ import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, publish } from '../kit/social/feed.ts'
 
 const ada = await socialNode({ handle: 'ada' })
-afterAll(() => ada.close())
+const bo = await socialNode({ handle: 'bo' })
+afterAll(() => Promise.all([ada.close(), bo.close()]))
 const circle = await circleOf(ada, 'Kitchen', [], true)
 for (const text of ['Rye bread #baking', 'Lentil soup #dinner']) await publish(ada, text, { circles: [circle] })
 
@@ -20,6 +21,29 @@ it('narrows a circle’s library to a topic', async () => {
   await hides('Lentil soup')
   await shows('Rye bread')
   expect(await axeFindings(screen.getByRole('main'))).toEqual([])
+})
+
+it('lists a liked passing mention below the answer when a search is sorted by likes', async () => {
+  const circle = await circleOf(ada, 'Italy', [bo])
+  await publish(ada, 'Risotto: stir the risotto, then let the risotto rest', { circles: [circle] })
+  const id = await publish(bo, `Holiday diary. ${'We walked along the coast. '.repeat(40)}We ate risotto.`, { circles: [circle] })
+  await ada.call('feed.like', { id })
+  await ada.node.idle()
+  await openApp(ada, `/circles/${circle}`)
+  await fill(screen.findByRole('searchbox', { name: 'Search this circle' }), 'risotto')
+  await user.selectOptions(await screen.findByRole('combobox', { name: 'Order' }), 'Most liked')
+  await expect.poll(() => screen.getByRole('main').textContent).toMatch(/Risotto: stir.*Less relevant.*Holiday diary/)
+})
+
+it('clears the notification of a post that arrives while the library is open', async () => {
+  const circle = await circleOf(ada, 'Pantry', [bo])
+  await openApp(ada, `/circles/${circle}`)
+  await press('Library')
+  await publish(bo, 'Plum jam #preserves', { circles: [circle] })
+  await shows('Plum jam')
+  await expect
+    .poll(async () => (await ada.call('notifications.list', {})).items.map((notice) => notice.circle?.id))
+    .not.toContain(circle)
 })
 
 it('completes one of the circle’s topics in the share dialog', async () => {

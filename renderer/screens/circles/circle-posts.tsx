@@ -17,7 +17,7 @@ export function CirclePosts({ circle, asLibrary }: { circle: CircleDetail; asLib
   const text = useText()
   const { id, history, role } = circle
   const { pinned = [], arriving } = useRead(feed['feed.circle'], { circle: id }).data ?? {}
-  const oldestUnread = useMarkSeen(id, !asLibrary)
+  const oldestUnread = useMarkSeen(id)
   const mayLackEarlier = !history && role !== 'owner'
   const empty = !arriving && (
     <Empty title={text(asLibrary ? 'circles.library.empty' : mayLackEarlier ? 'circles.late' : 'social.feed.empty')}>

@@ -1,7 +1,7 @@
 /** A circle's conversations, by topic, person and assistant. The filters and the order also apply to a search. */
 import type { ReactNode } from 'react'
 import { NEAREST_AFTER_EXACT } from '../../../node-core/contract/api/library/search.ts'
-import { feed } from '../../../node-core/contract/api/social/feed.ts'
+import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import type { Input } from '../../../node-core/contract/method.ts'
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -20,6 +20,8 @@ type Option = readonly [value: string, name: string]
 
 /** A search that is filtered or sorted needs more than its best hits. */
 const hitLimits = { plain: 30, refined: 200 }
+/** Hits below this part of the best score are listed apart, so that likes do not lift a passing mention above an answer. */
+const CLOSE_MATCH = 0.7
 
 /** `stream` takes the place of the list while nothing is typed. */
 export function CircleLibrary({ circle, empty, stream }: { circle: string; empty: ReactNode; stream: ReactNode }) {
@@ -134,13 +136,22 @@ function Rows({ query, hits }: { query: Query; hits?: Hit[] }) {
         {text('circles.library.none')}
       </p>
     )
+  const hitOf = ({ id }: FeedItem): Hit | undefined => hits?.find((hit) => hit.social?.post === id)
+  const scoreOf = (post: FeedItem): number => hitOf(post)?.score ?? 0
+  const minScore = query.order === 'likes' ? CLOSE_MATCH * Math.max(...items.map(scoreOf)) : -Infinity
+  const { close, weaker } = Object.groupBy(items, (post) => (scoreOf(post) < minScore ? 'weaker' : 'close'))
+  const rows = (posts: FeedItem[]) => (
+    <div className={css.rows}>
+      {posts.map((post) => (
+        <LibraryRow key={post.id} post={post} hit={hitOf(post)} />
+      ))}
+    </div>
+  )
   return (
     <>
-      <div className={css.rows}>
-        {items.map((post) => (
-          <LibraryRow key={post.id} post={post} hit={hits?.find((hit) => hit.social?.post === post.id)} />
-        ))}
-      </div>
+      {close && rows(close)}
+      {weaker && <h2 className={social.soft}>{text('circles.search.weaker')}</h2>}
+      {weaker && rows(weaker)}
       {more && <Button onClick={more}>{text('social.more')}</Button>}
     </>
   )
