@@ -24,6 +24,7 @@ export const signingPurposes = [
   'share-file',
   'computer-mail',
   'server-report',
+  'home-addresses',
 ] as const
 export type SigningPurpose = (typeof signingPurposes)[number]
 

@@ -102,6 +102,7 @@ const defences = {
   'A device that misuses a home server': [
     'tests/security/home-server: only for a device that may add devices',
     'tests/security/home-server: that another device has altered',
+    'tests/security/own-computers: that another device has written',
   ],
   'A stolen computer': [
     'tests/network/two-computers: gives a revoked computer no key to any later mail',

@@ -1,12 +1,17 @@
-/** The home node tells the account's other computers its addresses, so that they show the right links and can dial it. */
+/**
+ * The home node tells the account's other computers its addresses, so that they show the right links and can dial it.
+ * Invariant: addresses count only with their node's signature. Any device can write a record, and sync sends a token to them.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
+import { attempt } from '../../contract/attempt.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isLoopbackUrl } from '../../contract/loopback-url.ts'
 import { parsePeerUrl, peerUrlOf } from '../../contract/peer-url.ts'
+import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import type { PeerHost } from '../p2p/index.ts'
 import type { Tunnel } from '../tunnel/index.ts'
@@ -23,7 +28,22 @@ const addressesSchema = z.object({
 })
 type Addresses = z.output<typeof addressesSchema>
 /** By instance. A record stays while another computer stands in. Nodes up to 0.6.0 write none. */
-export const homeAddresses = defineCollection({ name: 'computers.addresses', schema: addressesSchema })
+export const homeAddresses = defineCollection({
+  name: 'computers.addresses',
+  schema: z.object({ json: z.string(), signature: z.instanceof(Uint8Array) }),
+})
+
+/** Undefined unless that node has signed its record. */
+export async function readHomeAddresses(
+  { records }: ContextWith<'records'>,
+  account: Did,
+  instance: Did,
+): Promise<Addresses | undefined> {
+  const stored = await records(account).get(homeAddresses, instance)
+  if (!stored || !attempt(() => verifyFor('home-addresses', Buffer.from(stored.json), stored.signature, instance)))
+    return undefined
+  return attempt(() => addressesSchema.parse(JSON.parse(stored.json)))
+}
 
 /** Sync relies on TLS alone, so a tunnel provider that ends TLS would read the whole library. */
 export const syncOrigins = (
@@ -66,19 +86,22 @@ export function createHomeAddresses(
   async function publish(account: Did): Promise<void> {
     if ((await delivery.otherNodes(account)).length === 0 || !(await delivery.holdsHomeRole(account))) return
     const current = await own(account)
-    const stored = await records(account).get(homeAddresses, instance.did)
+    const stored = await readHomeAddresses(context, account, instance.did)
     const isEmpty = current.web.length === 0 && !current.peer && (!current.links || isLoopbackUrl(current.links))
     if (stored ? isDeepStrictEqual(stored, current) : isEmpty) return
-    await records(account).update((batch) => batch.put(homeAddresses, instance.did, current))
+    const json = JSON.stringify(current)
+    const signature = signFor('home-addresses', Buffer.from(json), instance.privateKey)
+    await records(account).update((batch) => batch.put(homeAddresses, instance.did, { json, signature }))
   }
   async function follow(account: Did): Promise<void> {
     const computers = await delivery.otherComputers(account)
-    const routes = (await records(account).all(homeAddresses)).map(({ key, value: { web, peer } }) => {
+    const routes = (await records(account).all(homeAddresses)).map(async ({ key }) => {
+      const { web = [], peer } = (await readHomeAddresses(context, account, key as Did)) ?? {}
       // A node that listens is reached over libp2p by the computer that it has added.
       const url = web[0] ?? (phase === 'syncing' && peer ? peer : undefined)
       return { instance: key as Did, web, url: computers.some((one) => one.instance === key) ? url : undefined }
     })
-    await setRoutes(account, routes)
+    await setRoutes(account, await Promise.all(routes))
   }
 
   function review(account: Did, delay = PAUSE_MS): void {

@@ -1,3 +1,3 @@
 /** Keeps an account's computers up to date with each other by mail. See docs/reference/computers.md. */
-export { homeAddresses } from './addresses.ts'
+export { readHomeAddresses } from './addresses.ts'
 export type { Computers } from './computers.ts'

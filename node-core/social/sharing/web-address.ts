@@ -2,7 +2,7 @@
 import type { Share } from '../../contract/api/social/shares.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isLoopbackUrl } from '../../contract/loopback-url.ts'
-import { homeAddresses } from '../../network/computers/index.ts'
+import { readHomeAddresses } from '../../network/computers/index.ts'
 import type { SharingDeps } from './deps.ts'
 
 interface WebAddress {
@@ -24,7 +24,7 @@ export async function webAddressOf(
 ): Promise<WebAddress> {
   async function ofHomeNode(): Promise<string | undefined> {
     const { instance, urls } = await delivery.card(account)
-    const told = await context.records(account).get(homeAddresses, instance)
+    const told = await readHomeAddresses(context, account, instance)
     // Up to 0.6.0, an address in the card served both uses.
     return told ? (told[use] ?? undefined) : urls[0]
   }
