@@ -50,3 +50,12 @@ volumes:
   vivim-backups:
   vivim-key:
 `
+
+/** Whether a server has not synced since this computer was authorized. A restored one may lack what the lost one sent there. */
+export function isBehindServer(
+  servers: readonly { here: boolean; lastSynced: number | null }[],
+  devices: readonly { current: boolean; granted: number }[],
+): boolean {
+  const since = devices.find(({ current }) => current)?.granted ?? 0
+  return servers.some(({ here, lastSynced }) => !here && (lastSynced ?? 0) < since)
+}

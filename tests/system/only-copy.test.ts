@@ -9,9 +9,12 @@ import { expect, it, onTestFinished } from 'vitest'
 import { stopBackground } from '../../node-core/bin/client/stop.ts'
 import { SHEET_NAME } from '../../node-core/contract/recovery-sheet.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
+import { freePort } from '../../resources/cluster/service.ts'
 import { forTest } from '../kit/cleanup.ts'
+import { soon } from '../kit/mail/nodes.ts'
 import { type Machine, newMachine, warmMachine } from '../kit/nodes/machine.ts'
 import { PASSPHRASE, writeQuickKeychain } from '../kit/nodes/quick-keychain.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
@@ -105,6 +108,32 @@ it('restores a lost home under another user name from the sheet and the backups 
   expect(await cy.brief('tax')).not.toContain('File the return')
   const kept = join(cy.data, readdirSync(cy.data).find((name) => name.startsWith('before-restore-')) ?? 'none')
   expect((await cy.vivim('list', '--data', kept)).stdout).toContain('File the return')
+})
+
+it('advises against revoking after a restore until the home server has synced', slow, async (test) => {
+  await requires(test, 'terminal')
+  const ada = userOf(forTest(await newMachine({ bare: true })), 'ada')
+  const [laptop, port, words] = [forTest(await socialNode()), await freePort(), join(ada.folder(''), 'words')]
+  const settings = { homeServer: `127.0.0.1:${port}`, host: '127.0.0.1', port, homeServerBackups: ada.folder('nas') }
+  const server = forTest(await socialNode({ settings, prepare: pairedWith(laptop, { name: 'NAS', kind: 'server' }) }))
+  await soon(async () => (await laptop.call('servers.list', {})).items).toHaveLength(1)
+  await server.stop()
+  writeFileSync(words, (await laptop.call('account.phrase', {})).phrase)
+  const { path } = await laptop.call('backups.create', { path: ada.folder('usb') })
+
+  ada.folder('.claude')
+  const { screen } = await ada.ask(
+    ['restore', path, '--phrase-file', words],
+    [
+      ['Choose 1 or 2.', ''],
+      ['Make these changes?', 'n'],
+      ['Connect over the internet', 'n'],
+    ],
+  )
+  expect(screen).toContain('Your home server may have changes')
+  expect(screen).not.toContain('Revoke “')
+  const revoking = await ada.ask(['device', 'revoke', 'test node'], [['permanently?', 'n']])
+  expect(revoking.screen).toContain('has not synced with your home server')
 })
 
 it('needs only setup after the home folder has moved to another user name', slow, async (test) => {

@@ -1,6 +1,7 @@
 /** `vivim device`: lists, revokes and renames devices. */
 import type { devices } from '../../../contract/api/devices.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
+import { isBehindServer } from '../../../contract/home-server.ts'
 import type { Output } from '../../../contract/method.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
@@ -67,6 +68,11 @@ const revoke = command({
     const { items } = await node.call('devices.list', {}, signal)
     const { did, name } = findDeviceToRevoke(items, text)
     if (!values.yes) {
+      const servers = await node.call('servers.list', {}, signal).catch(ignoreErrors())
+      if (isBehindServer(servers?.items ?? [], items))
+        terminal.say(
+          'This computer has not synced with your home server yet. Revoking now drops the device’s changes that only the server has. Wait for a sync, unless the server is lost.',
+        )
       const answer = await terminal.ask(`Revoke “${oneLine(name)}” (${did}) permanently? [y/N] `, signal)
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was revoked.')
     }

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
+import { isBehindServer } from '../../../../node-core/contract/home-server.ts'
 import { hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
@@ -157,9 +158,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
   const servers = useHomeServers()
   const server = servers.find(({ id }) => id === did)
-  // A restored computer has a new grant, and may lack what the lost one sent to the server.
-  const since = useDevices().data?.find((one) => one.current)?.granted ?? 0
-  const isBehindServer = servers.some(({ here, lastSynced }) => !here && (lastSynced ?? 0) < since)
+  const isBehind = isBehindServer(servers, useDevices().data ?? [])
   // Every node without the desktop app has the kind `server`, also on a laptop.
   const shownKind = server ? 'server' : kind === 'server' ? 'desktop' : kind
   const close = () => setAsking(undefined)
@@ -217,7 +216,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
         >
           <p>{text('devices.revoke.text')}</p>
           {server && <p>{text('server.revoke')}</p>}
-          {isBehindServer && <p>{text('server.revoke.behind')}</p>}
+          {isBehind && <p>{text('server.revoke.behind')}</p>}
           <WasItLost isLost={isLost} change={setIsLost} />
         </Confirm>
       )}
