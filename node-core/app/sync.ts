@@ -50,6 +50,7 @@ export function createSync(
     | 'after'
     | 'append'
     | 'clock'
+    | 'config'
     | 'failed'
     | 'keychain'
     | 'keysOf'
@@ -133,7 +134,7 @@ export function createSync(
     accept,
   })
   const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: backfiller.count }
-  const { keychain, accountDeps } = store
+  const { keychain, accountDeps, config } = store
   const mailbox = { network: mail, clock, random, seed: random(32), isNew: false }
   return {
     acknowledged,
@@ -186,7 +187,13 @@ export function createSync(
         after,
         device: accountDeps.device,
         reauthorized,
-        reachByMail: async (link, signal) => (await import('./pairing/target.ts')).reachByMail(link, mailbox, signal),
+        async reachByMail(link, signal) {
+          const target = await (await import('./pairing/target.ts')).reachByMail(link, mailbox, signal)
+          if (link !== config.join || config.mail) return target
+          // A node that started from the recovery phrase has no network yet.
+          const { connectLike } = await import('./pairing/first-copy.ts')
+          return { ...target, onAccepted: () => connectLike(config.dataDirectory, target.details()) }
+        },
       }),
   }
 }

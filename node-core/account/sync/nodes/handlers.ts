@@ -24,6 +24,8 @@ export interface PairingTarget extends AsyncDisposable {
   readonly peer: PeerAddress
   /** Where to sync with it afterwards. Available once the pairing is claimed. */
   address(): Pick<KnownNode, 'url' | 'authority'>
+  /** Called once that node has accepted this one. */
+  onAccepted?(): Promise<void>
 }
 
 export interface NodeDeps extends NodeAuthorizerDeps {
@@ -55,6 +57,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
       await using target = reached
       const { peer, secret } = target
       async function follow(own: ReplicatedAccount, node: Omit<KnownNode, 'id' | 'added'>, again: boolean) {
+        await target.onAccepted?.()
         const data = await following.add(own, node, { again })
         if (isComputerLink(text)) await exchange(peer, own, node.instance, signal)
         return { event: 'done' as const, data }

@@ -1,5 +1,6 @@
 /** `vivim serve --phrase-file`: a new node, such as a container's, takes its identity from a recovery phrase. */
 import { phraseMatchesAccount } from '../../../account/identity/roots.ts'
+import type { Config } from '../../../config/config.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Context } from '../../cli/context.ts'
 import { collectPages } from '../../cli/pagination.ts'
@@ -9,15 +10,21 @@ import { storeState } from '../../secrets/lost-store.ts'
 import { recoverKeys } from '../../secrets/recover.ts'
 
 /** Creates the phrase's account if there is no store yet. Errors: `bad-request`, `phrase-invalid` and keychain errors. */
-export async function takeIdentity(context: Context, file: string, generate: boolean): Promise<void> {
+export async function takeIdentity(context: Context, config: Config, file: string, generate: boolean): Promise<void> {
   const { terminal, signal, dataDirectory } = context
   if ((await storeState(dataDirectory)) !== 'new') return
-  const { did } = await recoverKeys(context, await readRecoveryPhrase(terminal, file, signal), { generate })
+  const phrase = await readRecoveryPhrase(terminal, file, signal)
+  const unattended = config.homeServer !== undefined
+  const { did } = await recoverKeys({ ...context, config: () => config }, phrase, {
+    generate: generate || unattended,
+    unattended,
+  })
   if (terminal.json) return
   terminal.say(`This node is a new device of ${did}. Its library is empty until it syncs.`)
-  terminal.say(
-    'No sync is set up, because the phrase does not say where your other computers are. Run “vivim pair” on one, and “vivim device add-node LINK” here.',
-  )
+  if (config.join === undefined)
+    terminal.say(
+      'The phrase does not say where your other computer is. To sync, run “vivim connect” and “vivim pair” there, and restart this node with the vivim:// link in VIVIM_JOIN or --join.',
+    )
 }
 
 /**

@@ -76,7 +76,7 @@ export const serveCommand = command({
       type: 'string',
       value: 'FILE',
       takes: validators.file,
-      summary: 'a recovery phrase, whose account an empty data directory gets',
+      summary: 'a recovery phrase, whose account an empty data directory gets; syncs with --join',
     },
     'join': {
       type: 'string',
@@ -124,12 +124,17 @@ export const serveCommand = command({
     const background = values.service ? 'service' : backgrounds.find((one) => one === values.background)
     const phraseFile = values['phrase-file']
     if (phraseFile !== undefined || values.join !== undefined) {
-      const { databaseUrl, roles, join } = context.config(overrides)
+      const { databaseUrl, roles } = context.config(overrides)
       const option = phraseFile === undefined ? '--join' : '--phrase-file'
       if (background || databaseUrl !== undefined || roles.includes('edge') || !roles.includes('pds'))
         throw new VivimError('bad-request', `${option} is for a single node with an account, in the foreground.`)
-      if (phraseFile !== undefined && join === undefined)
-        await (await import('./serve-identity.ts')).takeIdentity(context, phraseFile, values['generate-passphrase'])
+      if (phraseFile !== undefined)
+        await (await import('./serve-identity.ts')).takeIdentity(
+          context,
+          context.config(overrides),
+          phraseFile,
+          values['generate-passphrase'],
+        )
     }
     if (values.service && values.detach) {
       const args = process.argv.slice(1).filter((word) => word !== '--detach')
