@@ -78,13 +78,15 @@ export async function requires(context: TestContext, requirement: Requirement): 
  * Makes every test of the file require `requirement`, and runs `setUp` once before them if it is met. What `setUp` adds to
  * `cleanup` is disposed of after the last test, even if `setUp` failed.
  */
-export function setUpWith(requirement: Requirement, setUp: (cleanup: AsyncDisposableStack) => Promise<void>): void {
+export function setUpWith(needs: Requirement | Requirement[], setUp: (cleanup: AsyncDisposableStack) => Promise<void>): void {
+  const all = [needs].flat()
   const cleanup = new AsyncDisposableStack()
   beforeAll(async () => {
-    if (!(await whyMissing(requirement))) await setUp(cleanup)
+    for (const requirement of all) if (await whyMissing(requirement)) return
+    await setUp(cleanup)
   })
   afterAll(() => cleanup.disposeAsync())
-  beforeEach((test) => requires(test, requirement))
+  for (const requirement of all) beforeEach((test) => requires(test, requirement))
 }
 
 /** Like {@link requires}, for programs that {@link findProgram} can locate. */
