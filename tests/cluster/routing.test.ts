@@ -141,7 +141,7 @@ it('takes down a post by its id, whichever process holds its author', async () =
   for (const user of [ada, bo]) {
     const { id } = await user.call(one.url, 'shares.create', { comment: 'Spam', policy: { public: true } })
     await expect.poll(() => operator.call(two.url, 'reports.take-down', { post: id })).toEqual({ id })
-    expect(await user.call(one.url, 'shares.get', { share: id })).toMatchObject({ state: 'revoked' })
+    expect(await user.call(one.url, 'shares.get', { share: id })).toMatchObject({ policy: { public: false } })
   }
 })
 

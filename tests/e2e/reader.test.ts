@@ -247,7 +247,7 @@ describe('navigation in the conversation reader', () => {
           const adjoin = seen.every(({ top }, n) => n === 0 || Math.abs(top - (seen[n - 1]?.bottom ?? 0)) < 1)
           const first = seen.find(({ row, top }) => row.tagName === 'ARTICLE' && top > 0)
           if (!first || !adjoin || Math.abs(box.scrollTop - before) < box.clientHeight) continue
-          document.querySelector<HTMLElement>('a[href="/help"]')?.click()
+          document.querySelector<HTMLElement>('a[href="/import"]')?.click()
           return { row: first.row.id, top: first.top }
         }
       }, share)
@@ -260,7 +260,7 @@ describe('navigation in the conversation reader', () => {
     }
     for (const share of [0.4, 0.1, 0.7]) {
       const { row, top } = await leave(share)
-      await page.waitForURL('**/help')
+      await page.waitForURL('**/import')
       await page.goBack()
       await page.locator(`#${row}`).waitFor()
       await expect.poll(async () => Math.abs((await topOf(row)) - top)).toBeLessThanOrEqual(2)
