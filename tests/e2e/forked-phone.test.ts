@@ -9,7 +9,7 @@ import { type Did, fromBase32 } from '../../node-core/contract/ids.ts'
 import { privateKeyOf } from '../../node-core/crypto/ed25519.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
-import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
+import { makeDevice, noteOnFirst, openHeld, statusOf, tagFirst } from '../kit/browser/phone.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
@@ -37,7 +37,6 @@ setUpWith('chromium', async (cleanup) => {
   old = await makeDevice(context, node.origin, http, ['read', 'write'], seed)
 })
 
-const status = (page: Page) => page.locator('header [role=status]').first()
 const waiting = /(2 pending changes are|1 pending change is) saved/
 const heading = (page: Page, name: string) => page.getByRole('heading', { name })
 const notes = async (): Promise<string[]> =>
@@ -59,14 +58,14 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     await offline(page, () => tagFirst(page, 'before'))
     await context.setOffline(false)
     await expect.poll(tags).toEqual(['before'])
-    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await expect.poll(() => statusOf(page)).not.toContain('Offline')
 
     // The copy continues independently, and its event arrives first.
     const copy = await copyOf(http, key)
     await offline(page, async () => {
       await noteOnFirst(page, 'Written on the phone')
       await tagFirst(page, 'phone')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
+      await expect.poll(() => statusOf(page)).toContain('2 changes pending')
     })
     copy.make('library.tagged', { target: { conversation: fromBase32(talk) }, tag: 'copy', on: true })
     expect(await copy.push(http)).toEqual([])
@@ -113,7 +112,7 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await expect.poll(() => stateOf(device.did)).toBe('active')
     // Wait until the page has learned this: one that closes earlier correctly starts over.
-    await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|pending/)
+    await expect.poll(() => statusOf(page)).not.toMatch(/Offline|pending/)
 
     // It continues as before.
     await offline(page, () => noteOnFirst(page, 'By the new key'))
@@ -121,7 +120,7 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     page.on('request', (request) => asked.push(new URL(request.url()).pathname))
     await context.setOffline(false)
     await expect.poll(notes).toEqual(['By the new key', 'Written on the phone'])
-    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await expect.poll(() => statusOf(page)).not.toContain('Offline')
     // Its Merkle root matches the node's, including both branches, so it does not start over.
     expect(asked).toContain('/api/v1/sync')
     expect(asked).not.toContain('/api/v1/sync/heads')

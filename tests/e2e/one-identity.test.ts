@@ -9,7 +9,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playw
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
+import { noteOnFirst, openHeld, statusOf, tagFirst } from '../kit/browser/phone.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
@@ -81,7 +81,6 @@ async function pair(context: BrowserContext, name: string, on: Page, origin: str
   return number
 }
 /** The connection status in the page's header. */
-const output = (page: Page) => page.locator('header [role=status]').first().textContent()
 const read = (page: Page, origin: string) => page.goto(`${origin}/c/${conversation}`)
 const same = (one: PlainHttp, other: PlainHttp) =>
   expect.poll(async () => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(other)), longPoll).toBe(true)
@@ -119,7 +118,7 @@ describe('one account on several devices', () => {
       await noteOnFirst(page, `Written on the ${name}`)
       await tagFirst(page, `by ${name}`)
       await tagFirst(page, 'by both')
-      await expect.poll(() => output(page)).toContain('3 changes pending')
+      await expect.poll(() => statusOf(page)).toContain('3 changes pending')
     }
     await b.json('notes.create', { target: conversation, text: 'Written on the server' })
     for (const context of [laptop, phone]) await context.setOffline(false)
@@ -131,7 +130,7 @@ describe('one account on several devices', () => {
     expect(items.map((one: { tag: string }) => one.tag).sort()).toEqual(['by both', 'by laptop', 'by phone'])
     // Each page shows what the other wrote.
     for (const page of Object.values(pages)) {
-      await expect.poll(() => output(page), longPoll).not.toContain('pending')
+      await expect.poll(() => statusOf(page), longPoll).not.toContain('pending')
       for (const text of written) await page.getByText(text).first().waitFor()
       await page.close()
     }

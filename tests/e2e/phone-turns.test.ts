@@ -2,10 +2,10 @@
 import { once } from 'node:events'
 import { cp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../kit/browser/chromium.ts'
-import { makeDevice, noteOnFirst, openHeld } from '../kit/browser/phone.ts'
+import { makeDevice, noteOnFirst, openHeld, statusOf } from '../kit/browser/phone.ts'
 import { importSamples, notesOn } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
@@ -39,8 +39,6 @@ async function serveAt(where: Machine, port: string): Promise<() => Promise<void
   }
 }
 
-const status = (page: Page) => page.locator('header [role=status]').first()
-
 describe('a newly paired phone', () => {
   it('reads conversations and writes a note while offline, and deletes its offline cache when the user signs out', async () => {
     const own = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
@@ -60,7 +58,7 @@ describe('a newly paired phone', () => {
       await held.goto(`${node.origin}/c/${moon}`)
       await held.getByText('Tides slowed its spin.').waitFor()
       await noteOnFirst(held, 'Signed by a pocket')
-      await expect.poll(() => status(held).textContent()).toContain('1 change pending')
+      await expect.poll(() => statusOf(held)).toContain('1 change pending')
     } finally {
       await own.setOffline(false)
     }
@@ -104,7 +102,7 @@ describe('a phone whose node went back to an older copy of its store', () => {
     await page.goto(`${origin}/c/${moon}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Never lost')
-    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
+    await expect.poll(() => statusOf(page)).toContain('1 change pending')
     await own.setOffline(false)
     const texts = async () => (await admin.json('notes.list')).items.map(({ text }: { text: string }) => text)
     await expect.poll(texts).toEqual(['Never lost'])
@@ -173,7 +171,7 @@ describe('a phone that was revoked while offline', () => {
     await page.goto(`${node.origin}/c/${moon}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Never sent')
-    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
+    await expect.poll(() => statusOf(page)).toContain('1 change pending')
     await http.json('devices.revoke', { device })
     await own.setOffline(false)
     await page.getByRole('heading', { name: 'Unsent changes' }).waitFor()

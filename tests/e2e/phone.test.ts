@@ -2,7 +2,7 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../kit/browser/chromium.ts'
-import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
+import { makeDevice, noteOnFirst, openHeld, statusOf, tagFirst } from '../kit/browser/phone.ts'
 import { importSamples, notesOn as notesOnIt, type SampleConversation } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
@@ -32,7 +32,6 @@ const tagsOn = async (key: SampleConversation): Promise<string[]> =>
 /** Whether a page brings what is to be held just now. */
 const isKeeping = (page: Page) =>
   page.evaluate(async () => (await navigator.locks.query()).held?.some(({ name }) => name === 'vivim-held-keep'))
-const status = (page: Page) => page.locator('header [role=status]').first()
 
 describe('a phone', () => {
   it('gets a valid web app manifest and no installability errors from the browser', async () => {
@@ -54,7 +53,7 @@ describe('a phone', () => {
     try {
       await page.goto(`${node.origin}/`)
       await page.getByText('About bread').first().waitFor()
-      await expect.poll(() => status(page).textContent()).toContain('Offline')
+      await expect.poll(() => statusOf(page)).toContain('Offline')
       await page.goto(`${node.origin}/c/${ids['bread']}`)
       await page.getByText('Lower the hydration.').waitFor()
       await page.goto(`${node.origin}/search`)
@@ -63,7 +62,7 @@ describe('a phone', () => {
     } finally {
       await context.setOffline(false)
     }
-    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await expect.poll(() => statusOf(page)).not.toContain('Offline')
     await page.close()
   })
 
@@ -77,12 +76,12 @@ describe('a phone', () => {
     await context.setOffline(true)
     try {
       await page.reload()
-      await expect.poll(() => status(page).textContent()).toContain('Offline')
+      await expect.poll(() => statusOf(page)).toContain('Offline')
       await page.getByText('Read on the train').waitFor()
     } finally {
       await context.setOffline(false)
     }
-    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await expect.poll(() => statusOf(page)).not.toContain('Offline')
     await page.close()
   })
 
@@ -94,7 +93,7 @@ describe('a phone', () => {
       await page.getByText('Lower the hydration.').waitFor()
       await tagFirst(page, 'kitchen')
       await noteOnFirst(page, 'Ask the baker 🥖 – rye?')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
+      await expect.poll(() => statusOf(page)).toContain('2 changes pending')
       await page.locator('#main').getByText('2 changes are unsent and may be lost').waitFor()
       // A reloaded page still shows them.
       await page.reload()
@@ -102,7 +101,7 @@ describe('a phone', () => {
     } finally {
       await context.setOffline(false)
     }
-    await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+    await expect.poll(() => statusOf(page)).not.toContain('Offline')
     await expect.poll(() => notesOn('bread')).toEqual(['Ask the baker 🥖 – rye?'])
     await expect.poll(() => tagsOn('bread')).toEqual(['kitchen'])
     await page.getByText('Ask the baker 🥖 – rye?').waitFor()
@@ -144,7 +143,7 @@ describe('a phone', () => {
         await page.keyboard.press('Control+End')
         await page.keyboard.type(' and crackers')
         await leave(page)
-        await expect.poll(() => status(page).textContent()).toContain('1 change pending')
+        await expect.poll(() => statusOf(page)).toContain('1 change pending')
         await page.goto(`${node.origin}/c/${ids['moon']}`)
         await page.getByText(words).waitFor()
         expect((await http.json('notes.get', { note: id })).text).toBe(`Cheese, ${way}`)
@@ -152,7 +151,7 @@ describe('a phone', () => {
         await context.setOffline(false)
       }
       await expect.poll(async () => (await http.json('notes.get', { note: id })).text).toBe(words)
-      await expect.poll(() => status(page).textContent()).not.toContain('Offline')
+      await expect.poll(() => statusOf(page)).not.toContain('Offline')
       expect(await page.getByText(words, { exact: true }).count()).toBe(1)
       await http.json('notes.delete', { note: id })
       await page.close()
@@ -164,7 +163,7 @@ describe('a phone', () => {
     await page.goto(`${node.origin}/c/${ids['moon']}`)
     await page.getByText('Tides slowed its spin.').waitFor()
     await noteOnFirst(page, 'Sent while nobody looks')
-    await expect.poll(() => status(page).textContent()).toContain('1 change pending')
+    await expect.poll(() => statusOf(page)).toContain('1 change pending')
     await page.close()
     const other = await context.newPage()
     await context.setOffline(false)
@@ -193,16 +192,16 @@ describe('a phone', () => {
       // No event holds a tag of more than a hundred characters, but this browser sends what it was given.
       await tagFirst(page, 'x'.repeat(150), (field) => field.evaluate((input) => input.removeAttribute('maxlength')))
       await tagFirst(page, 'tides')
-      await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
+      await expect.poll(() => statusOf(page)).toContain('2 changes pending')
     } finally {
       await context.setOffline(false)
     }
-    await expect.poll(() => status(page).textContent()).toContain('1 change was rejected')
+    await expect.poll(() => statusOf(page)).toContain('1 change was rejected')
     await expect.poll(() => tagsOn('moon')).toEqual(['tides'])
     await page.goto(`${node.origin}/settings/offline`)
     await page.getByText('x'.repeat(150)).waitFor()
     await page.getByRole('button', { name: 'Discard' }).click()
-    await expect.poll(() => status(page).textContent()).not.toContain('rejected')
+    await expect.poll(() => statusOf(page)).not.toContain('rejected')
     await page.close()
   })
 
@@ -219,7 +218,7 @@ describe('a phone', () => {
       for (const page of [one, two]) {
         await page.getByText('From the first tab').waitFor()
         await page.getByText('From the second tab').waitFor()
-        await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
+        await expect.poll(() => statusOf(page)).toContain('2 changes pending')
       }
     } finally {
       await context.setOffline(false)

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { launchChromiumWithProfile } from '../kit/browser/chromium.ts'
-import { focusRow, makeDevice, openHeld } from '../kit/browser/phone.ts'
+import { focusRow, makeDevice, openHeld, statusOf } from '../kit/browser/phone.ts'
 import { needlesOf } from '../kit/exports/needles.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { type Machine, warmMachine } from '../kit/nodes/machine.ts'
@@ -35,7 +35,7 @@ it('a paired browser’s profile folder holds no plaintext of the conversations,
   try {
     await makeDevice(profile, node.origin, http)
     const page = await openHeld(profile, node.origin, 1)
-    const status = () => page.locator('header [role=status]').first().textContent()
+    const status = () => statusOf(page)
     await profile.setOffline(true)
     await page.goto(`${node.origin}/`)
     await page.getByText(words.title).first().click()

@@ -94,3 +94,7 @@ export async function tagFirst(page: Page, tag: string, prepare?: (field: Locato
   await page.keyboard.press('Enter')
   await page.getByRole('list', { name: 'Tags' }).getByText(tag, { exact: true }).first().waitFor()
 }
+
+/** The top bar's status, which is empty while all is well. */
+export const statusOf = async (page: Page): Promise<string> =>
+  (await page.locator('header [role=status]').allTextContents()).join()
