@@ -132,6 +132,7 @@ it('delivers group chat messages between a browser, a paired phone and the comma
   await phone.page.getByRole('button', { name: 'Send', exact: true }).click()
   await shows(ada, 'From the phone')
   await accessible(phone.page)
+  expect(await phone.page.getByRole('navigation', { name: 'Main navigation' }).count()).toBe(0)
 
   await press(ada.page, 'Chat details')
   await ada.page.getByText('Safety number').click()

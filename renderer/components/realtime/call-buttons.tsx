@@ -12,11 +12,13 @@ import { callListOf } from '../../calls/call-list.ts'
 import { useRead } from '../../queries/social.ts'
 import { IconButton } from '../button.tsx'
 import { formatBytes } from '../format/bytes.ts'
+import { ActionMenu } from '../overlays/action-menu.tsx'
+import type { Action } from '../overlays/popup-menu.tsx'
 import { useToast } from '../overlays/toasts.tsx'
 import css from './realtime.module.css'
 
-/** Starts a voice call, a video call or a direct file transfer. Renders nothing where none is possible. */
-export function CallButtons({ id }: { id: string }) {
+/** Starts a voice call, a video call or a direct file transfer, where possible. With `menu`, the transfer joins its actions. */
+export function CallButtons({ id, menu }: { id: string; menu?: { label: string; actions: readonly Action[] } | undefined }) {
   const text = useText()
   const intl = useIntl()
   const toast = useToast()
@@ -26,7 +28,7 @@ export function CallButtons({ id }: { id: string }) {
   const picker = useRef<HTMLInputElement>(null)
   const enabled = useCapability('share') && actorKind(id) === 'node' && 'RTCPeerConnection' in window
   const available = useRead(calls['calls.settings'], {}, { enabled }).data?.available
-  if (!enabled || !available) return null
+  if (!enabled || !available) return menu && <ActionMenu label={menu.label} groups={[menu.actions]} />
 
   const dial = (kind: CallKind, file?: File): void => list.dial(toBase32(random(16)), id as Did, kind, file)
   function send(input: HTMLInputElement): void {
@@ -36,6 +38,7 @@ export function CallButtons({ id }: { id: string }) {
     if (file.size <= MAX_DIRECT_FILE_BYTES) dial('file', file)
     else toast({ words: text('realtime.file.too-large', { size: formatBytes(MAX_DIRECT_FILE_BYTES, intl) }) })
   }
+  const transfer = { name: text('realtime.start.file'), icon: FileUp, act: () => picker.current?.click() }
   return (
     <span className={css.buttons}>
       <IconButton label={text('realtime.start.audio')} disabled={inCall} onClick={() => dial('audio')}>
@@ -44,9 +47,13 @@ export function CallButtons({ id }: { id: string }) {
       <IconButton label={text('realtime.start.video')} disabled={inCall} onClick={() => dial('video')}>
         <Video size={16} aria-hidden />
       </IconButton>
-      <IconButton label={text('realtime.start.file')} onClick={() => picker.current?.click()}>
-        <FileUp size={16} aria-hidden />
-      </IconButton>
+      {menu ? (
+        <ActionMenu label={menu.label} groups={[[transfer, ...menu.actions]]} />
+      ) : (
+        <IconButton label={transfer.name} onClick={transfer.act}>
+          <FileUp size={16} aria-hidden />
+        </IconButton>
+      )}
       <input ref={picker} type="file" hidden onChange={({ currentTarget }) => send(currentTarget)} />
     </span>
   )

@@ -43,6 +43,15 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
   const isSameDay = new Date(time).toDateString() === new Date(message.time).toDateString()
   const delivery = deleted ? null : (pendingChange ?? message.delivery)
   const inGroup = !own && chat.kind === 'group'
+  const stamp = (last || edited || (delivery && delivery.state !== 'delivered')) && (
+    <span className={css.stamp}>
+      {edited && <span>{text('chat.edited')}</span>}
+      <time dir="auto" dateTime={new Date(time).toISOString()}>
+        {intl.formatDate(time, { timeStyle: 'short', ...(!isSameDay && { dateStyle: 'medium' }) })}
+      </time>
+      {delivery && <Ticks delivery={delivery} />}
+    </span>
+  )
   return (
     <div className={css.message} data-own={own || undefined} data-first={first || undefined} data-last={last || undefined}>
       {inGroup && <span className={css.face}>{last && <Avatar person={from} size="small" />}</span>}
@@ -74,19 +83,15 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
           ))}
           {message.notShown && <i>{text('delta.not-shown', { what: message.notShown })}</i>}
           {deleted && <i>{text(own ? 'chat.erased.own' : 'chat.erased')}</i>}
-          {message.text && (
-            <p className={css.text} dir="auto" data-emoji={onlyEmoji.test(message.text) || undefined}>
-              {chat.state === 'request' ? message.text : <LinkedText text={message.text} members={chat.members} />}
-            </p>
-          )}
-          {(last || edited || (delivery && delivery.state !== 'delivered')) && (
-            <span className={css.stamp}>
-              {edited && <span>{text('chat.edited')}</span>}
-              <time dateTime={new Date(time).toISOString()}>
-                {intl.formatDate(time, { timeStyle: 'short', ...(!isSameDay && { dateStyle: 'medium' }) })}
-              </time>
-              {delivery && <Ticks delivery={delivery} />}
-            </span>
+          {message.text ? (
+            <div className={css.text} dir="auto">
+              <p data-emoji={onlyEmoji.test(message.text) || undefined}>
+                {chat.state === 'request' ? message.text : <LinkedText text={message.text} members={chat.members} />}
+              </p>
+              {stamp}
+            </div>
+          ) : (
+            stamp
           )}
         </div>
         {deleted && pendingChange && (

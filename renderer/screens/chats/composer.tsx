@@ -147,34 +147,37 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
             target.value = ''
           }}
         />
-        <IconButton label={text('chat.attach')} disabled={!!editing} onClick={() => picker.current?.click()}>
-          <Paperclip size={20} aria-hidden />
-        </IconButton>
-        <IconButton label={text('chat.share')} disabled={!!editing} onClick={() => setSharing(true)}>
-          <LibraryBig size={20} aria-hidden />
-        </IconButton>
-        <MessageField
-          ref={field}
-          rows={1}
-          dir={value ? 'auto' : undefined}
-          maxLength={chatLimits.text}
-          aria-label={text('chat.write')}
-          placeholder={text('chat.write')}
-          value={value}
-          change={type}
-          send={submit}
-          readers={members}
-          onPaste={({ clipboardData }) => attach(clipboardData.files)}
-          onKeyDown={(event) => {
-            if (event.key === 'Escape' && composing) compose(undefined)
-            else if (event.key === 'ArrowUp' && !isInUse) setWantsEdit(true)
-            else return
-            event.preventDefault()
-          }}
-        />
+        <div className={css.field}>
+          <MessageField
+            ref={field}
+            rows={1}
+            dir={value ? 'auto' : undefined}
+            maxLength={chatLimits.text}
+            aria-label={text('chat.write')}
+            placeholder={text('chat.write')}
+            value={value}
+            change={type}
+            send={submit}
+            readers={members}
+            onPaste={({ clipboardData }) => attach(clipboardData.files)}
+            onKeyDown={(event) => {
+              if (event.key === 'Escape' && composing) compose(undefined)
+              else if (event.key === 'ArrowUp' && !isInUse) setWantsEdit(true)
+              else return
+              event.preventDefault()
+            }}
+          />
+          <IconButton label={text('chat.attach')} disabled={!!editing} onClick={() => picker.current?.click()}>
+            <Paperclip size={20} aria-hidden />
+          </IconButton>
+          <IconButton label={text('chat.share')} disabled={!!editing} onClick={() => setSharing(true)}>
+            <LibraryBig size={20} aria-hidden />
+          </IconButton>
+        </div>
         <IconButton
           label={text(editing ? 'chat.edit.save' : 'chat.send')}
-          className={editing ? undefined : css.send}
+          className={css.send}
+          data-ready={value.trim() !== '' || files.length > 0 || undefined}
           disabled={!editing && !attachments.isReady}
           onClick={submit}
         >

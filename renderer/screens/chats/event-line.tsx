@@ -35,7 +35,7 @@ export function EventLine({ message, event }: { message: ChatMessage; event: Eve
   ]
   return (
     <p className={css.note} data-missed={missed || undefined}>
-      <Icon size={16} aria-hidden /> {facts.filter(Boolean).join(' · ')}
+      <Icon size={12} aria-hidden /> {facts.filter(Boolean).join(' · ')}
     </p>
   )
 }

@@ -12,6 +12,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { useMedia } from '../../components/hooks/use-media.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
@@ -56,6 +57,7 @@ const sameRun = (a: Line | undefined, b: Line | undefined): boolean =>
 export function Thread({ id }: { id: string }) {
   const text = useText()
   const intl = useIntl()
+  const isPhone = useMedia('(max-width: 44rem)')
   const mayWrite = useCapability('share')
   const { data: chat, error } = useRead(chats['chats.get'], { chat: id })
   const pages = usePages(chats['chats.messages'], { chat: id })
@@ -95,9 +97,16 @@ export function Thread({ id }: { id: string }) {
       : intl.formatRelativeTime(-ago, 'day', { numeric: 'auto' })
   }
   const typing = chat.members.filter((member) => chat.typing.some((one) => one === member.id)).map(({ name }) => name)
+  const actions = [
+    { name: text('posts.chat.search'), icon: Search, act: () => setSearching(true) },
+    { name: text('chat.details'), icon: Info, act: () => setDetails(true) },
+  ]
+  const mayCall = peer && chat.state === 'active' && mayWrite
+  // Five buttons would leave a phone no room for the name.
+  const menu = mayCall && isPhone ? { label: text('chat.options'), actions } : undefined
   return (
     <>
-      <header className={css.bar}>
+      <header className={css.bar} data-own-bar>
         <Link href="/messages" className={css.back} aria-label={text('chat.back')}>
           <ArrowLeft size={20} aria-hidden />
         </Link>
@@ -115,13 +124,13 @@ export function Thread({ id }: { id: string }) {
             <LastHeard time={chat.lastHeard} />
           </div>
         </div>
-        {peer && chat.state === 'active' && mayWrite && <CallButtons id={peer.id} />}
-        <IconButton label={text('posts.chat.search')} onClick={() => setSearching(true)}>
-          <Search size={20} aria-hidden />
-        </IconButton>
-        <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
-          <Info size={20} aria-hidden />
-        </IconButton>
+        {mayCall && <CallButtons id={peer.id} menu={menu} />}
+        {!menu &&
+          actions.map(({ name, icon: Icon, act }) => (
+            <IconButton key={name} label={name} onClick={act}>
+              <Icon size={16} aria-hidden />
+            </IconButton>
+          ))}
       </header>
       <NetworkOff />
       <OwnTrouble />
