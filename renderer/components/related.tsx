@@ -1,6 +1,5 @@
 import { useEffect, useId, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { related } from '../../node-core/contract/api/social/related.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { shownTitle } from '../../node-core/text/shown-title.ts'
@@ -10,6 +9,7 @@ import { useRead } from '../queries/api.ts'
 import { formatWhen } from './format/day.ts'
 import { sourceName } from './format/source-name.ts'
 import css from './related.module.css'
+import { Row, RowFacts } from './row.tsx'
 
 /** Its place must be in view for this long, so that someone who only passes through starts no search. */
 const delayMs = 1000
@@ -46,19 +46,17 @@ export function Related({ compact, ...subject }: RelatedProps) {
           const facts = [
             post && text('search.related.by', { name: post.author.name }),
             conversation && sourceName(conversation.source, text),
-            time && formatWhen(time, now, intl),
+            time !== null && formatWhen(time, now, intl),
             words.join(', '),
           ]
           return (
             <li key={post?.id ?? conversation?.id}>
-              <Link href={post ? `/post/${post.id}` : `/c/${conversation?.id}`}>
-                <span dir="auto">{shownTitle(title ?? text('library.untitled'))}</span>
-                <small>
-                  {facts.filter(Boolean).map((fact) => (
-                    <bdi key={fact}>{fact}</bdi>
-                  ))}
-                </small>
-              </Link>
+              <Row
+                href={post ? `/post/${post.id}` : `/c/${conversation?.id}`}
+                name={shownTitle(title ?? text('library.untitled'))}
+              >
+                <RowFacts facts={facts} />
+              </Row>
             </li>
           )
         })}

@@ -1,26 +1,32 @@
-/** The parts of every list of links, in the sidebar and on pages. */
-import type { ComponentProps, ReactNode } from 'react'
+/** The parts of every list of links or results, in the sidebar, on pages and in dialogs. */
+import type { ComponentProps, ElementType, HTMLAttributes, ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useText } from '../app/language/language.tsx'
+import { DotSeparated } from './dotted.tsx'
+import { Highlighted } from './highlighted.tsx'
 import css from './row.module.css'
 
-interface RowProps extends Omit<ComponentProps<'a'>, 'ref'> {
-  href: string
+export interface RowProps extends HTMLAttributes<HTMLElement> {
+  href?: string | undefined
+  /** The element of a row that has no `href`. */
+  as?: 'div' | 'button'
   name: ReactNode
   icon?: ReactNode
   /** Stands at the end of the first line: a date, a count or small icons. */
   aside?: ReactNode
+  /** A result's source and date, in place of `aside`. On a phone they get their own line. */
+  facts?: ComponentProps<typeof DotSeparated>['facts']
   current?: boolean | undefined
   /** For a list that is a page's content. */
   large?: boolean
 }
 
-/** A link with a name. `children` are further lines. */
-export function Row({ name, icon, aside, current, large, className = '', children, ...link }: RowProps) {
+/** A link, button or option with a name. `children` are further lines. */
+export function Row({ as = 'div', name, icon, aside, facts, current, large, className = '', children, ...link }: RowProps) {
   // The browser scrolls to a fragment itself.
-  const Anchor = link.href.startsWith('#') ? 'a' : Link
+  const Tag: ElementType = link.href === undefined ? as : link.href.startsWith('#') ? 'a' : Link
   return (
-    <Anchor
+    <Tag
       className={`${css.row} ${className}`}
       aria-current={current ? 'page' : undefined}
       data-large={large || undefined}
@@ -32,9 +38,14 @@ export function Row({ name, icon, aside, current, large, className = '', childre
           {name}
         </span>
         {aside && <small className={css.aside}> {aside}</small>}
+        {facts && (
+          <small className={css.facts}>
+            <DotSeparated facts={facts} />
+          </small>
+        )}
         {children}
       </span>
-    </Anchor>
+    </Tag>
   )
 }
 
@@ -43,6 +54,22 @@ export const RowLine = ({ label, children }: { label?: ReactNode; children: Reac
   <span className={css.line}>
     {label && <b>{label} </b>}
     <span dir="auto">{children}</span>
+  </span>
+)
+
+/** A line of facts, in the page's direction. */
+export const RowFacts = (facts: ComponentProps<typeof DotSeparated>) => (
+  <small className={css.line}>
+    <span>
+      <DotSeparated {...facts} />
+    </span>
+  </small>
+)
+
+/** A passage with its matches marked. It wraps, because one line would often cut off the match. */
+export const RowSnippet = (snippet: ComponentProps<typeof Highlighted>) => (
+  <span className={css.snippet} dir="auto">
+    <Highlighted {...snippet} />
   </span>
 )
 

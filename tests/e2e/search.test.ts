@@ -254,7 +254,7 @@ describe('search', () => {
     await page.keyboard.press('k')
     await expect.poll(() => lineWithKeys(page)).toBe('44')
     const chosen = await page.evaluate(() => document.activeElement?.textContent)
-    expect(chosen).toMatch(/^Beans \d+Claude·?You/)
+    expect(chosen).toMatch(/^Beans \d+Claude · You/)
     await page.keyboard.press('Enter')
     await page.waitForURL(/\/c\/\w+\?unit=[\w-]+/)
     expect(await left(page)).not.toMatch(/beans|water/i)

@@ -1,4 +1,4 @@
-import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
+import { Dialog, DialogDismiss, DialogHeading, type DialogProps } from '@ariakit/react'
 import { X } from 'lucide-react'
 import { type ReactNode, useRef } from 'react'
 import { useText } from '../../app/language/language.tsx'
@@ -6,6 +6,11 @@ import { IconButton } from '../button.tsx'
 import { useFocusFallback } from '../hooks/use-focus-fallback.ts'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import css from './dialog.module.css'
+
+/** The box and backdrop of every dialog. With a `place`, it has no padding, and its content supplies the title bar. */
+export const ModalFrame = ({ place, className = '', ...dialog }: DialogProps & { place?: 'top' | 'side' | 'full' }) => (
+  <Dialog data-place={place} className={`${css.dialog} ${className}`} backdrop={<div className={css.backdrop} />} {...dialog} />
+)
 
 interface ModalProps {
   title: string
@@ -17,21 +22,20 @@ interface ModalProps {
 }
 
 /** The app's dialog. Focus starts on the element with `data-autofocus`, and moves to the title if its element is removed. */
-export function Modal({ title, close, role = 'dialog', className = '', children }: ModalProps) {
+export function Modal({ title, close, role = 'dialog', className, children }: ModalProps) {
   const text = useText()
   const heading = useRef<HTMLHeadingElement>(null)
   const focusHandlers = useFocusFallback(heading)
   useReturnFocus()
   return (
     // Key presses must not reach the shortcuts of the screen that opened the dialog.
-    <Dialog
+    <ModalFrame
       open
       role={role}
       onClose={close}
       hideOnInteractOutside={role === 'alertdialog'}
       onKeyDown={(event) => event.key !== 'Escape' && event.stopPropagation()}
-      className={`${css.dialog} ${className}`}
-      backdrop={<div className={css.backdrop} />}
+      className={className}
       {...focusHandlers}
     >
       <DialogHeading ref={heading} tabIndex={-1} className={css.heading} aria-live="polite">
@@ -42,6 +46,6 @@ export function Modal({ title, close, role = 'dialog', className = '', children 
       <DialogDismiss render={<IconButton label={text('places.dismiss')} className={css.dismiss} />}>
         <X size={16} aria-hidden />
       </DialogDismiss>
-    </Dialog>
+    </ModalFrame>
   )
 }

@@ -3,7 +3,7 @@ import { Link } from 'wouter'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { DotSeparated } from '../../components/dotted.tsx'
+import { Row } from '../../components/row.tsx'
 import { useImportedConversations } from '../../queries/library/imports.ts'
 import { presetLibrary } from '../library/library-state.ts'
 import css from './report.module.css'
@@ -24,12 +24,11 @@ export function ImportedConversations({ import: id }: { import: ImportId }) {
       <ul className={css.brought}>
         {items.map(({ id: conversation, title, updated, lastMessage = updated, created, messages }) => (
           <li key={conversation}>
-            <Link href={`/c/${conversation}`}>
-              <span dir="auto">{title ?? text('imports.untitled')}</span>
-              <small>
-                <DotSeparated facts={[dateOf(lastMessage ?? created), text('imports.messages', { count: messages })]} />
-              </small>
-            </Link>
+            <Row
+              href={`/c/${conversation}`}
+              name={title ?? text('imports.untitled')}
+              facts={[dateOf(lastMessage ?? created), text('imports.messages', { count: messages })]}
+            />
           </li>
         ))}
       </ul>

@@ -1,9 +1,9 @@
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { Row } from '../../components/row.tsx'
 import { type ImportRun, isInProgress, useImports } from '../../queries/library/imports.ts'
 import { formatName } from './format-name.ts'
 import css from './past-imports.module.css'
@@ -48,23 +48,26 @@ function PastImport({
   ]
   return (
     <li>
-      <Link href={`/import/${id}`} className={css.row}>
-        <span className={css.name}>
-          <bdi>{name}</bdi>
-        </span>
+      <Row
+        large
+        href={`/import/${id}`}
+        name={name}
+        aside={
+          (state !== 'done' || unreadable) && (
+            <span className={css.state} data-state={state}>
+              {text(
+                state === 'failed' && error?.choices
+                  ? 'imports.speakers.waiting'
+                  : `imports.state.${state === 'done' ? 'partial' : state}`,
+              )}
+            </span>
+          )
+        }
+      >
         <span className={css.facts}>
           <DotSeparated facts={facts} />
         </span>
-        {(state !== 'done' || unreadable) && (
-          <span className={css.state} data-state={state}>
-            {text(
-              state === 'failed' && error?.choices
-                ? 'imports.speakers.waiting'
-                : `imports.state.${state === 'done' ? 'partial' : state}`,
-            )}
-          </span>
-        )}
-      </Link>
+      </Row>
     </li>
   )
 }

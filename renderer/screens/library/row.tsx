@@ -10,7 +10,7 @@ import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { OutcomeLine } from '../../components/outcome-line.tsx'
-import { Row } from '../../components/row.tsx'
+import { Row, RowSnippet } from '../../components/row.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
 import { readableSnippet, replaced } from '../search/readable-snippet.ts'
@@ -110,9 +110,7 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
         }}
       >
         {entry.snippet ? (
-          <span className={css.snippet} dir="auto">
-            <Highlighted {...fromFirstMark(readableSnippet(entry.snippet, text('places.formula')))} />
-          </span>
+          <RowSnippet {...fromFirstMark(readableSnippet(entry.snippet, text('places.formula')))} />
         ) : (
           <OutcomeLine conversation={entry.id} source={entry.source} />
         )}

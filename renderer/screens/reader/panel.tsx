@@ -1,9 +1,10 @@
-import { Dialog, DialogDismiss, DialogHeading, Tab, TabList, TabPanel, TabProvider } from '@ariakit/react'
+import { DialogDismiss, DialogHeading, Tab, TabList, TabPanel, TabProvider } from '@ariakit/react'
 import { X } from 'lucide-react'
 import { type ReactNode, type RefObject, useRef, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import buttons from '../../components/button.module.css'
+import { ModalFrame } from '../../components/overlays/modal.tsx'
 import { useAfterText } from './after-text.ts'
 import css from './panel.module.css'
 import { useWidth } from './use-width.ts'
@@ -86,15 +87,9 @@ export function Panel(props: {
       </aside>
     )
   return (
-    <Dialog
-      open
-      autoFocusOnHide={() => !left.current}
-      onClose={panel.toggle}
-      className={css.sheet}
-      backdrop={<div className={css.backdrop} />}
-    >
+    <ModalFrame open place="side" autoFocusOnHide={() => !left.current} onClose={panel.toggle}>
       <DialogHeading className="visually-hidden">{label}</DialogHeading>
       {inside}
-    </Dialog>
+    </ModalFrame>
   )
 }

@@ -5,7 +5,6 @@ import {
   ComboboxItem,
   ComboboxList,
   ComboboxProvider,
-  Dialog,
   useDialogStore,
 } from '@ariakit/react'
 import {
@@ -40,7 +39,8 @@ import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
-import dialog from '../../components/overlays/dialog.module.css'
+import { ModalFrame } from '../../components/overlays/modal.tsx'
+import { Row, type RowProps, RowSnippet } from '../../components/row.tsx'
 import { useRecentlyRead } from '../../queries/library/bookmarks.ts'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
@@ -166,12 +166,11 @@ export default function Palette({ close }: { close: () => void }) {
       <FoundItem key={one.key} found={one} isPartial={isPartial && Boolean(one.nearest)} open={() => openFound(one)} />
     ))
   return (
-    <Dialog
+    <ModalFrame
+      place="top"
       store={store}
       autoFocusOnHide={() => !isReading.current}
       aria-label={text('search.palette')}
-      className={css.palette}
-      backdrop={<div className={dialog['backdrop']} />}
       onKeyDown={(event) => {
         if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
           event.preventDefault()
@@ -234,37 +233,38 @@ export default function Palette({ close }: { close: () => void }) {
             {itemsOf(loose, false)}
           </Group>
           {typed !== '' && (
-            <Item icon={<CornerDownLeft size={16} aria-hidden />} act={everywhere}>
-              <span className={css.name}>{text('search.palette.everywhere', { words: typed })}</span>
-            </Item>
+            <Item icon={CornerDownLeft} act={everywhere} name={text('search.palette.everywhere', { words: typed })} />
           )}
           {meaning.model?.offered && typed !== '' && !awaited && exact.length + named.length + socialFound.length === 0 && (
-            <Item icon={<Search size={16} aria-hidden />} act={everywhere}>
-              <span className={css.name}>{text('search.meaning.offer')}</span>
-            </Item>
+            <Item icon={Search} act={everywhere} name={text('search.meaning.offer')} />
           )}
         </ComboboxList>
         <p className={css.status}>
           <MeaningStatus meaning={meaning} />
         </p>
       </ComboboxProvider>
-    </Dialog>
+    </ModalFrame>
   )
 }
 
 const Group = ({ name, shown, children }: { name: string; shown: boolean; children: ReactNode }) =>
   shown && (
-    <ComboboxGroup className={css.group}>
+    <ComboboxGroup>
       <ComboboxGroupLabel className={css.label}>{name}</ComboboxGroupLabel>
       {children}
     </ComboboxGroup>
   )
 
-const Item = ({ icon, act, children }: { icon: ReactNode; act: () => void; children: ReactNode }) => (
-  <ComboboxItem className={css.item} focusOnHover setValueOnClick={false} hideOnClick={false} onClick={act}>
-    {icon}
-    {children}
-  </ComboboxItem>
+type ItemProps = Pick<RowProps, 'name' | 'aside' | 'facts' | 'children'> & { icon: LucideIcon; act: () => void }
+
+const Item = ({ icon: Icon, act, ...row }: ItemProps) => (
+  <ComboboxItem
+    focusOnHover
+    setValueOnClick={false}
+    hideOnClick={false}
+    onClick={act}
+    render={<Row icon={<Icon size={16} aria-hidden />} {...row} />}
+  />
 )
 
 const icons: Readonly<Record<Command['group'], LucideIcon>> = {
@@ -280,15 +280,8 @@ const icons: Readonly<Record<Command['group'], LucideIcon>> = {
 
 function CommandItem({ command, run }: { command: Match; run: (command: Command) => void }) {
   const text = useText()
-  const Icon = icons[command.group]
-  return (
-    <Item icon={<Icon size={16} aria-hidden />} act={() => run(command)}>
-      <span className={css.name}>
-        <bdi>{command.label ?? command.name}</bdi>
-      </span>
-      <small>{[text(`commands.group.${command.group}`), ...(command.label ? [command.name] : [])].join(' · ')}</small>
-    </Item>
-  )
+  const aside = [text(`commands.group.${command.group}`), ...(command.label ? [command.name] : [])].join(' · ')
+  return <Item icon={icons[command.group]} act={() => run(command)} name={command.label ?? command.name} aside={aside} />
 }
 
 function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
@@ -296,43 +289,25 @@ function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
   const { data } = useSummary(id)
   const title = useTitle(id, data?.title)
   if (!data) return null
-  return (
-    <Item icon={<MessageSquareText size={16} aria-hidden />} act={open}>
-      <span className={css.name} dir="auto">
-        {title}
-      </span>
-      <small>{sourceName(data.source, text)}</small>
-    </Item>
-  )
+  return <Item icon={MessageSquareText} act={open} name={title} aside={sourceName(data.source, text)} />
 }
 
-function Facts({ name, time }: { name: string | null | undefined; time: Hit['time'] | undefined }) {
+function useWhen(time: Hit['time']): string | null {
   const intl = useIntl()
   const now = useNow(60_000)
-  return (
-    <small>
-      <bdi>{name}</bdi>
-      {name && time ? ' · ' : null}
-      {time ? <bdi>{formatWhen(time, now, intl)}</bdi> : null}
-    </small>
-  )
+  return time ? formatWhen(time, now, intl) : null
 }
 
 type SocialItemProps = Pick<Hit, 'kind' | 'snippet' | 'time'> & { social: SocialHit; open: () => void }
 
 function SocialItem({ social: { title, person }, kind, snippet, time, open }: SocialItemProps) {
   const text = useText()
+  const when = useWhen(time)
   if (kind === 'message' || kind === 'title' || kind === 'note') return null
-  const facts = [text(`search.kind.${kind}`), ...(title && title !== person.name ? [person.name] : [])]
+  const facts = [text(`search.kind.${kind}`), title && title !== person.name && person.name, when]
   return (
-    <Item icon={<Users size={16} aria-hidden />} act={open}>
-      <span className={css.name} dir="auto">
-        {title ? shownTitle(title) : person.name}
-      </span>
-      <Facts name={facts.join(' · ')} time={time} />
-      <span className={css.snippet} dir="auto">
-        <Highlighted {...socialSnippet(snippet, title, text('places.formula'))} />
-      </span>
+    <Item icon={Users} act={open} name={title ? shownTitle(title) : person.name} facts={facts}>
+      <RowSnippet {...socialSnippet(snippet, title, text('places.formula'))} />
     </Item>
   )
 }
@@ -342,25 +317,22 @@ type FoundItemProps = { found: HitGroup; isPartial: boolean; open: () => void }
 
 function FoundItem({ found: { conversation, title, hits, also, time, meaning, social }, isPartial, open }: FoundItemProps) {
   const text = useText()
+  const when = useWhen(time)
   const facts = [
     meaning ? text('search.meaning') : isPartial && text('search.partial'),
     social?.person.name,
     conversation && sourceName(conversation.source, text),
+    when,
   ]
+  const name = title ? (
+    <Highlighted {...shownMarkedTitle(title)} />
+  ) : (
+    shownTitle(conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
+  )
   return (
-    <Item icon={<MessageSquareText size={16} aria-hidden />} act={open}>
-      <span className={css.name} dir="auto">
-        {title ? (
-          <Highlighted {...shownMarkedTitle(title)} />
-        ) : (
-          shownTitle(conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
-        )}
-      </span>
-      <Facts name={facts.filter(Boolean).join(' · ')} time={time} />
+    <Item icon={MessageSquareText} act={open} name={name} facts={facts}>
       {[...hits.slice(0, 1), ...also.slice(0, 1)].map(({ message, note, snippet }) => (
-        <span key={message ?? note} className={css.snippet} dir="auto">
-          <Highlighted {...readableSnippet(snippet, text('places.formula'))} />
-        </span>
+        <RowSnippet key={message ?? note} {...readableSnippet(snippet, text('places.formula'))} />
       ))}
     </Item>
   )

@@ -1,11 +1,11 @@
-import { memo } from 'react'
-import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
+import { useMemo } from 'react'
+import { type IntlShape, useIntl } from 'react-intl'
 import { shownMarkedTitle, shownTitle } from '../../../node-core/text/shown-title.ts'
-import { useText } from '../../app/language/language.tsx'
+import { type Text, useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
+import { Row, RowSnippet } from '../../components/row.tsx'
 import { addressOf, type Line } from './hit-groups.ts'
 import { readableSnippet } from './readable-snippet.ts'
 import css from './search.module.css'
@@ -27,23 +27,34 @@ interface ResultProps {
 export function Result({ line, at, isPartial, now, active, expanded, expand, onFocus, opened }: ResultProps) {
   const text = useText()
   const { found, hit, first } = line
-  const { conversation } = found
+  const intl = useIntl()
   const more = found.passages - 1 - found.also.length
-  const address = addressOf(conversation, hit)
-  const body = <Body line={line} now={now} isPartial={isPartial} expanded={expanded} />
-  const focus = { 'data-line': at, 'tabIndex': active ? 0 : -1, onFocus }
+  // Earlier results stay on the screen while the user types, so they are formatted only once.
+  const content = useMemo(
+    () => ({
+      name: line.first && titleOf(line, text),
+      facts: factsOf({ line, now, isPartial }, text, intl),
+      children: [line.hit ?? [], line.first && !expanded ? line.found.also : []]
+        .flat()
+        .map(({ message, note, snippet }) => (
+          <RowSnippet key={message ?? note} {...readableSnippet(snippet, text('places.formula'))} />
+        )),
+    }),
+    [line, now, isPartial, expanded, text, intl],
+  )
+  // Standalone notes have no page to link to.
+  const href = addressOf(found.conversation, hit)
   return (
     <article data-first={first || undefined}>
-      {address ? (
-        <Link href={address} className={css.hit} onClick={opened} {...focus}>
-          {body}
-        </Link>
-      ) : (
-        // Standalone notes have no page to link to.
-        <div className={css.hit} {...focus}>
-          {body}
-        </div>
-      )}
+      <Row
+        large
+        className={css.hit}
+        data-line={at}
+        tabIndex={active ? 0 : -1}
+        onFocus={onFocus}
+        {...(href && { href, onClick: opened })}
+        {...content}
+      />
       {first && more > 0 && (
         <button
           type="button"
@@ -59,47 +70,17 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
   )
 }
 
-/** The results before stay on the screen while the user types, and must cost nothing then. */
-const Body = memo(function Body({
-  line,
-  now,
-  isPartial,
-  expanded,
-}: Pick<ResultProps, 'line' | 'now' | 'isPartial' | 'expanded'>) {
-  const text = useText()
-  const { found, hit, first } = line
-  const { conversation } = found
-  return (
-    <>
-      {first && (
-        <span className={css.title} dir="auto">
-          {found.title ? (
-            <Highlighted {...shownMarkedTitle(found.title)} />
-          ) : (
-            shownTitle(
-              conversation?.title ??
-                found.social?.title ??
-                found.social?.person.name ??
-                text(conversation ? 'library.untitled' : 'search.note-alone'),
-            )
-          )}
-        </span>
-      )}
-      <Facts line={line} now={now} isPartial={isPartial} />
-      {[hit ?? [], first && !expanded ? found.also : []].flat().map(({ message, note, snippet }) => (
-        <span key={message ?? note} className={css.snippet} dir="auto">
-          <Highlighted {...readableSnippet(snippet, text('places.formula'))} />
-        </span>
-      ))}
-    </>
+function titleOf({ found: { title, conversation, social } }: Line, text: Text) {
+  if (title) return <Highlighted {...shownMarkedTitle(title)} />
+  return shownTitle(
+    conversation?.title ?? social?.title ?? social?.person.name ?? text(conversation ? 'library.untitled' : 'search.note-alone'),
   )
-})
+}
 
-function Facts({ line: { found, hit, first }, now, isPartial }: Pick<ResultProps, 'line' | 'now' | 'isPartial'>) {
-  const text = useText()
-  const intl = useIntl()
+function factsOf({ line, now, isPartial }: Pick<ResultProps, 'line' | 'now' | 'isPartial'>, text: Text, intl: IntlShape) {
+  const { found, hit, first } = line
   const time = hit ? hit.time : found.time
-  const facts = [
+  return [
     first && found.meaning ? text('search.meaning') : first && isPartial && text('search.partial'),
     found.social && text('search.related.by', { name: found.social.person.name }),
     first && found.conversation ? sourceName(found.conversation.source, text) : undefined,
@@ -107,11 +88,4 @@ function Facts({ line: { found, hit, first }, now, isPartial }: Pick<ResultProps
     hit?.role ? text(`library.role.${hit.role}`) : undefined,
     time === null ? undefined : formatWhen(time, now, intl),
   ]
-  return (
-    <span className={css.facts}>
-      {facts.filter(Boolean).map((fact) => (
-        <span key={String(fact)}>{fact}</span>
-      ))}
-    </span>
-  )
 }

@@ -1,5 +1,6 @@
 import { History } from 'lucide-react'
 import { useText } from '../../app/language/language.tsx'
+import { Row } from '../../components/row.tsx'
 import { recentSearches } from './recent.ts'
 import css from './search.module.css'
 
@@ -14,13 +15,16 @@ export function SearchStart({ choose }: { choose: (words: string) => void }) {
       {recent.length > 0 && (
         <section className={css.recent}>
           <h2>{text('search.recent')}</h2>
-          <ul>
+          <ul className={css.list}>
             {recent.map((words) => (
               <li key={words}>
-                <button type="button" onClick={() => choose(words)}>
-                  <History size={16} aria-hidden />
-                  <span dir="auto">{words}</span>
-                </button>
+                <Row
+                  as="button"
+                  className={css.hit}
+                  icon={<History size={16} aria-hidden />}
+                  name={words}
+                  onClick={() => choose(words)}
+                />
               </li>
             ))}
           </ul>

@@ -1,12 +1,11 @@
 /** Results outside the library: posts, replies, chat messages and people. */
 
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { Highlighted } from '../../components/highlighted.tsx'
+import { Row, RowSnippet } from '../../components/row.tsx'
 import { Avatar } from '../../components/social/person.tsx'
 import type { Hit } from '../../queries/library/search.ts'
 import css from './search.module.css'
@@ -42,26 +41,22 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
           meaning && text('search.meaning'),
           text(`search.kind.${kind}`),
           title && title !== person.name && person.name,
-          time && formatWhen(time, now, intl),
+          time !== null && formatWhen(time, now, intl),
         ]
         return (
-          <li key={id} className={css.social}>
-            <Avatar person={person} size="small" />
-            <Link href={socialAddressOf(social)} className={css.hit} onClick={() => opened(id)} onKeyDown={onKeyDown}>
-              <span className={css.title} dir="auto">
-                {title ? shownTitle(title) : person.name}
-              </span>
-              <span className={css.facts}>
-                {[...facts.filter(Boolean).entries()].map(([index, fact]) => (
-                  <span key={index}>
-                    <bdi>{fact}</bdi>
-                  </span>
-                ))}
-              </span>
-              <span className={css.snippet} dir="auto">
-                <Highlighted {...(kind === 'person' ? snippet : socialSnippet(snippet, title, text('places.formula')))} />
-              </span>
-            </Link>
+          <li key={id}>
+            <Row
+              large
+              href={socialAddressOf(social)}
+              className={css.hit}
+              icon={<Avatar person={person} size="small" />}
+              name={title ? shownTitle(title) : person.name}
+              facts={facts}
+              onClick={() => opened(id)}
+              onKeyDown={onKeyDown}
+            >
+              <RowSnippet {...(kind === 'person' ? snippet : socialSnippet(snippet, title, text('places.formula')))} />
+            </Row>
           </li>
         )
       })}

@@ -1,9 +1,11 @@
-import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
+import { DialogDismiss, DialogHeading } from '@ariakit/react'
 import { Download, Maximize, Minus, Plus, X } from 'lucide-react'
 import { type KeyboardEvent, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
+import buttons from '../../button.module.css'
 import { IconButton } from '../../button.tsx'
+import { ModalFrame } from '../../overlays/modal.tsx'
 import css from './picture-view.module.css'
 
 const steps = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 4] as const
@@ -23,9 +25,9 @@ export function PictureView({ address, name, close }: { address: string; name: s
     else if (event.key === '-') smaller()
     else if (event.key === '0') setZoom(null)
   }
-  const icon = { size: 18, strokeWidth: 1.75, 'aria-hidden': true } as const
+  const icon = { size: 16, 'aria-hidden': true } as const
   return (
-    <Dialog open onClose={close} className={css.view} onKeyDown={onKeyDown}>
+    <ModalFrame open place="full" onClose={close} onKeyDown={onKeyDown}>
       <div className={css.bar}>
         <DialogHeading className={css.name} dir="auto">
           {name}
@@ -40,10 +42,10 @@ export function PictureView({ address, name, close }: { address: string; name: s
         <IconButton label={text('content.zoom.fit')} onClick={() => setZoom(null)} aria-pressed={zoom === null}>
           <Maximize {...icon} />
         </IconButton>
-        <a className={css.save} href={address} download={name} aria-label={text('content.file.save', { name })}>
+        <a className={buttons['icon']} href={address} download={name} aria-label={text('content.file.save', { name })}>
           <Download {...icon} />
         </a>
-        <DialogDismiss className={css.save} aria-label={text('content.close')}>
+        <DialogDismiss render={<IconButton label={text('content.close')} />}>
           <X {...icon} />
         </DialogDismiss>
       </div>
@@ -57,6 +59,6 @@ export function PictureView({ address, name, close }: { address: string; name: s
           onLoad={({ currentTarget: { naturalWidth, clientWidth } }) => setSize({ width: naturalWidth, shown: clientWidth })}
         />
       </section>
-    </Dialog>
+    </ModalFrame>
   )
 }

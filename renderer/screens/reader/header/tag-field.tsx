@@ -3,6 +3,7 @@ import { useDeferredValue, useState } from 'react'
 import { MAX_TAG_LENGTH } from '../../../../node-core/contract/content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { errorText } from '../../../components/notice.tsx'
+import menu from '../../../components/overlays/menu.module.css'
 import type { Target } from '../../../queries/library/notes.ts'
 import { useSetTag, useTagNames } from '../../../queries/library/tags.ts'
 import { useRowActions } from '../actions.ts'
@@ -61,9 +62,16 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
           }
         }}
       />
-      <ComboboxPopover className={css.list} gutter={4} sameWidth portal hidden={matching.length === 0} unmountOnHide>
+      <ComboboxPopover
+        className={`${menu.menu} ${css.list}`}
+        gutter={4}
+        sameWidth
+        portal
+        hidden={matching.length === 0}
+        unmountOnHide
+      >
         {matching.map((name) => (
-          <ComboboxItem key={name} value={name} className={css.item} setValueOnClick={false}>
+          <ComboboxItem key={name} value={name} className={menu.item} setValueOnClick={false}>
             <bdi>{name}</bdi>
           </ComboboxItem>
         ))}

@@ -4,6 +4,7 @@ import { type Source, sources } from '../../../../node-core/contract/content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
 import fields from '../../../components/forms/fields.module.css'
+import menu from '../../../components/overlays/menu.module.css'
 import type { ExportChoice } from '../../../queries/library/export.ts'
 import { useFacets } from '../../../queries/library/facets.ts'
 import css from './export-choices.module.css'
@@ -81,9 +82,9 @@ function Choices<T extends string>(props: {
         <Select className={`${fields.field} ${css.select}`}>
           <bdi>{chosen.length === 0 ? text('settings.export.any') : intl.formatList(chosen.map(shown))}</bdi>
         </Select>
-        <SelectPopover className={css.popover} gutter={4} sameWidth>
+        <SelectPopover className={`${menu.menu} ${css.list}`} gutter={4} sameWidth>
           {offered.map(({ value, count }) => (
-            <SelectItem key={value} value={value} className={css.item}>
+            <SelectItem key={value} value={value} className={menu.item}>
               <SelectItemCheck />
               <span dir="auto">{shown(value)}</span>
               <span className={css.count}>{intl.formatNumber(count)}</span>
