@@ -59,7 +59,7 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
   const opened = browser.context.waitForEvent('page')
   await (await capture(chatUrls.claude)).press()
   const preview = await opened
-  await preview.getByRole('dialog').getByText('claude message 0').waitFor()
+  await preview.getByRole('region', { name: 'Recipients will see' }).getByText('claude message 0').waitFor()
   const captured = preview.url().split('/').at(-1) ?? ''
   await preview.close()
   await bo.call('people.follow', { who: await ada.invite() })

@@ -20,7 +20,7 @@ setUpWith('chromium', async (cleanup) => {
   }
   const agent = claudeSession(home)
   const step = { name: 'Bash', input: { command: 'ls' }, result: 'cart.ts' }
-  agent.turn('Cart question', 'Which cart?')
+  agent.turn('Cart totals are wrong', 'Which cart?')
   agent.turn('The empty one', 'The cookie had expired.', { ...step, preamble: 'Let me look.' }, ...Array(110).fill(step))
   const huge = claudeSession(home)
   for (let n = 0; n < 60; n++) huge.turn(`Logs question ${n}`, 'word '.repeat(n < 5 ? 100 : 8000))
@@ -135,7 +135,9 @@ it('offers Copy, Star, Note and Share for selected text', async () => {
   const bar = page.getByRole('toolbar', { name: 'Selected text' })
   const words = page.getByText('line 0', { exact: true })
   await words.selectText()
-  await expect.poll(() => bar.getByRole('button').allInnerTexts()).toEqual(['Copy', 'Star', 'Note', 'Share'])
+  await expect
+    .poll(() => bar.getByRole('button').allInnerTexts())
+    .toEqual(['Copy', 'Star', 'Note', 'Share', 'Share as highlight'])
   await bar.getByRole('button', { name: 'Copy' }).click()
   await page.getByText('Copied', { exact: true }).waitFor()
   expect(await pasted(page)).toBe('line 0')
