@@ -1,6 +1,7 @@
 /**
  * CPU time and bytes on real conversations. `--sessions` is a folder of Claude Code sessions, and `--chats` one of exports.
  * `--only` names measurements, with commas. `--release` is a built `vivim.js` of 0.6.0, which is otherwise built from git.
+ * The stores are kept in the temporary folder `vivim-bench`. Delete it after a change of the schema.
  */
 import { resolve } from 'node:path'
 import { builtProgram } from '../kit/nodes/released-node.ts'
