@@ -12,7 +12,10 @@ export function parseServerAddress(typed: string): string | undefined {
   const port = Number(digits)
   // One port serves both HTTP and HTTPS, so it cannot be the default of either.
   const isUsable = port >= 1024 && port <= 65_535
-  return isUsable && PRIVATE_HOST.test(host) && URL.parse(`http://${host}`)?.hostname === host ? `${host}:${port}` : undefined
+  const url = `http://${host}`
+  return isUsable && PRIVATE_HOST.test(host) && URL.canParse(url) && new URL(url).hostname === host
+    ? `${host}:${port}`
+    : undefined
 }
 
 export const serverAddress = z

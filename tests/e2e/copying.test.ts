@@ -23,7 +23,7 @@ async function opened(init: () => void): Promise<Page> {
   const page = await context.newPage()
   const { stdout } = await machine.done(['link'])
   await page.goto(/https?:\/\/\S+/.exec(stdout)?.[0] ?? '')
-  await page.getByRole('button', { name: 'Skip the introduction' }).or(page.getByRole('searchbox')).first().waitFor()
+  await page.getByRole('button', { name: 'Skip the introduction' }).or(page.getByRole('navigation')).first().waitFor()
   await page.goto(node.origin)
   await page.locator('a[href^="/c/"]').first().click()
   await page.locator('[data-unit]').first().waitFor()

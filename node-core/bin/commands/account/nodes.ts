@@ -51,7 +51,7 @@ const add = command({
     ["device add-node 'http://192.168.1.5:4747/#pair=…'", 'a link to a node that this one can reach'],
     ['device add-node https://vivim.example.org --code ABCD-EFGH', 'its address, and the code'],
   ],
-  more: 'A vivim:// link connects this computer to the internet as the other one is, and uses the same mail relays.',
+  more: 'A vivim:// link connects a new computer to the internet as the other one is, and uses the same mail relays.',
   async run({ values, words: [url = ''], context }) {
     const { terminal } = context
     const request = { url, code: values.code, authority: values.authority }
