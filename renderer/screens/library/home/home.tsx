@@ -97,7 +97,7 @@ export function Home() {
           {areChatsNewer && chatList}
           <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
           {!areChatsNewer && chatList}
-          {areChatsNewer && <PastChats now={now} shown={chats} />}
+          {areChatsNewer && isSettled && <PastChats now={now} shown={chats} />}
         </div>
         <div>
           <Section title={text('library.home.continue')} first={3} layout="cards">
