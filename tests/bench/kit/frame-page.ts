@@ -13,7 +13,7 @@ import { median, percentile, rounded, say } from './figures.ts'
 import { importInto } from './importing.ts'
 import { keystrokes, loads, scrolling } from './page.ts'
 import { program, type Served, serve } from './served.ts'
-import { quiet } from './stored.ts'
+import { afterIdleWork, quiet } from './stored.ts'
 
 /** The highest ratio of each figure. A press without a hover, as on a touch screen, has no target. */
 const targets = {
@@ -146,7 +146,7 @@ export async function compareWithRelease(browser: Browser, commit: string, conve
   async function start(folder: string, built: string) {
     const node = cleanup.adopt(await serve(folder, [], undefined, built), (one) => one.stop())
     const context = cleanup.use(await browser.newContext({ viewport: { width: 1280, height: 800 } }))
-    await quiet(node)
+    await afterIdleWork(node)
     await signIn(node, await context.newPage())
     const sessions = await node.get('/api/v1/conversations?source=claude-code&limit=1')
     const [long] = sessionList.parse(JSON.parse(sessions.body.toString())).items
@@ -158,7 +158,7 @@ export async function compareWithRelease(browser: Browser, commit: string, conve
     say(`Round ${round} …`)
     for (const { node, context, long, samples } of round % 2 ? [ours, theirs] : [theirs, ours]) {
       const usable = async (path: string, selector: string) =>
-        (await loads(context, node.origin + path, 2, selector)).map((one) => one.usable)
+        (await loads(context, node.origin + path, 5, selector)).map((one) => one.usable)
       samples['home'].push(...(await usable('/', 'body:has([data-conversation]) [data-home]')))
       samples['project'].push(...(await usable(`/projects/${long.projectId}`, 'main a[href^="/c/"]')))
       await measureOpenings(context, node, samples)

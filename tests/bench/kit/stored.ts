@@ -4,6 +4,7 @@ import { rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
+import { IDLE_AFTER_MS } from '../../../node-core/base/idle-work.ts'
 import { benchFolder, exists, type GeneratedExport } from './exports.ts'
 import { say } from './figures.ts'
 import { importInto } from './importing.ts'
@@ -65,6 +66,12 @@ export async function quiet(node: Pick<Served, 'pid'>): Promise<void> {
     still = now - before < 0.05 ? still + 1 : 0
     before = now
   }
+}
+
+/** Waits for the work that a node does when it is idle. */
+export async function afterIdleWork(node: Pick<Served, 'pid'>): Promise<void> {
+  await setTimeout(IDLE_AFTER_MS)
+  await quiet(node)
 }
 
 /** Seconds of processor time that a process has used, from Linux's own account; nothing elsewhere. */

@@ -7,8 +7,8 @@ import { median, say } from '../figures.ts'
 import { importInto } from '../importing.ts'
 import { spread } from '../real-sessions.ts'
 import { program } from '../served.ts'
-import { quiet } from '../stored.ts'
-import { afterIdleWork, cpuMs, kept, type Measure, type RealNode, start } from './nodes.ts'
+import { afterIdleWork, quiet } from '../stored.ts'
+import { cpuMs, kept, type Measure, type RealNode, start } from './nodes.ts'
 
 const QUERIES = 15
 const IMPORTED_SESSIONS = 40

@@ -3,8 +3,6 @@ import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
-import { IDLE_AFTER_MS } from '../../../../node-core/base/idle-work.ts'
 import type { NodeClient } from '../../../../node-core/bin/client/client.ts'
 import { socketClient } from '../../../../node-core/bin/client/socket.ts'
 import { localAddress } from '../../../../node-core/http/listeners/local.ts'
@@ -13,7 +11,6 @@ import { benchFolder } from '../exports.ts'
 import { say } from '../figures.ts'
 import { cpuOf } from '../following.ts'
 import { program, type Served, serve } from '../served.ts'
-import { quiet } from '../stored.ts'
 
 export interface Given {
   /** Folders of agents' sessions and of chats' exports. */
@@ -68,10 +65,4 @@ export async function cpuMs({ pid }: Pick<Served, 'pid'>, work: () => Promise<un
   const before = cpuOf(pid)
   await work()
   return (cpuOf(pid) - before) * 1000
-}
-
-/** Waits for the work that a node does when it is idle. */
-export async function afterIdleWork(node: Pick<Served, 'pid'>): Promise<void> {
-  await setTimeout(IDLE_AFTER_MS)
-  await quiet(node)
 }

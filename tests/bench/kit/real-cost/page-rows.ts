@@ -5,9 +5,9 @@ import { launchChromium } from '../../../kit/browser/chromium.ts'
 import { linkOf, signIn } from '../../../screens/sign-in.ts'
 import { importInto } from '../importing.ts'
 import { program } from '../served.ts'
-import { quiet } from '../stored.ts'
+import { afterIdleWork, quiet } from '../stored.ts'
 import { inTurns, sessionFiles } from './library-rows.ts'
-import { afterIdleWork, cpuMs, kept, type Measure, start } from './nodes.ts'
+import { cpuMs, kept, type Measure, start } from './nodes.ts'
 
 /** Nine in ten sessions are smaller than the shared one. */
 const withSharedSession = (sessions: string, built: string): Promise<string> =>

@@ -8,9 +8,9 @@ import { say } from '../figures.ts'
 import { importInto } from '../importing.ts'
 import { spread } from '../real-sessions.ts'
 import { program } from '../served.ts'
-import { quiet } from '../stored.ts'
+import { afterIdleWork, quiet } from '../stored.ts'
 import { inTurns, sessionFiles } from './library-rows.ts'
-import { afterIdleWork, cpuMs, type Given, kept, type Measure, type RealNode, start } from './nodes.ts'
+import { cpuMs, type Given, kept, type Measure, type RealNode, start } from './nodes.ts'
 
 const SESSIONS = 31
 const QUESTIONS = 10
