@@ -73,7 +73,7 @@ it('puts a friend first in the palette, before a longer name with the same start
         .slice(0, 2)
         .map((one) => one.textContent),
     )
-    .toEqual(['benPerson', 'BenchmarksCircle'])
+    .toEqual(['ben Person', 'Benchmarks Circle'])
 })
 
 it('explains invites for a name that matches nobody', async () => {
