@@ -7,6 +7,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../contract/errors.ts'
 import { capabilityFor, type EventType, eventTypes, isLibraryContent, type PartOf } from '../contract/events.ts'
+import type { Did } from '../contract/ids.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Query, Transaction, Transactor } from '../ports/storage.ts'
@@ -14,7 +15,7 @@ import { chunkKeyOf, insertChunk } from './chunk-place.ts'
 import { updateDigestIndex } from './digest-index.ts'
 import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './encoding/chunk.ts'
 import { limits, nextHlc, signEnvelope } from './encoding/envelope.ts'
-import { unreportedForks } from './forks.ts'
+import { endOfChain, unreportedForks } from './forks.ts'
 import { type Chain, loadChain, type Signer } from './own-chain.ts'
 import type { Projection, StoredEvent, StoredPart } from './projection.ts'
 import { assertWithinQuota } from './quota.ts'
@@ -28,6 +29,8 @@ export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared
   allowance?: number
   /** Set on changes that only write or erase records. Together, an append's changes list all of those records. */
   records?: readonly ChangedRecord[]
+  /** See {@link revocationOf}. */
+  revokes?: Did
 }
 export interface ChangedRecord {
   collection: string
@@ -103,6 +106,12 @@ const INDEX_BATCH = 512
 
 /** The changes of one append have the same allowance. */
 export const allowanceOf = ([first]: readonly object[]): number => (first && 'allowance' in first ? Number(first.allowance) : 1)
+
+/**
+ * Revokes a device after its last stored event, which is looked up in the same transaction. An event that arrived in between would
+ * become void after it had erased the records that it replaced.
+ */
+export const revocationOf = (device: Did): Change => ({ type: 'device.revoked', parts: [], revokes: device })
 
 /** Opens the log over a store. */
 export function createLog(parts: LogDeps): Log {
@@ -182,7 +191,12 @@ export function createLog(parts: LogDeps): Log {
     chains.set(account, chain)
     const reports = cached === chain || as ? [] : await unreportedForks(tx, account, signer)
     if (reports.length > 0) reported.add(account)
-    return (await put(tx, account, signer, chain, [...reports, ...changes])).slice(reports.length)
+    const all: (Change | PreparedChange)[] = [...reports]
+    for (const change of changes) {
+      const device = 'revokes' in change && change.revokes
+      all.push(device ? { type: 'device.revoked', parts: [{ device, ...(await endOfChain(tx, account, device)) }] } : change)
+    }
+    return (await put(tx, account, signer, chain, all)).slice(reports.length)
   }
 
   async function put(

@@ -54,13 +54,17 @@ async function setUp(store: TestStore) {
   })
   await authorization.refresh(account)
   const seen = new Map<Did, number>()
+  const beforeAppend: (() => Promise<unknown>)[] = []
   const parts = {
     reader,
     keysOf,
     clock,
     authorization,
     accountOf: () => account,
-    append: store.writer.append,
+    async append(...call: Parameters<typeof store.writer.append>) {
+      await beforeAppend.shift()?.()
+      return await store.writer.append(...call)
+    },
     signedIn: () => seen,
   }
   const dispatch = createDispatch(
@@ -80,6 +84,7 @@ async function setUp(store: TestStore) {
     gone,
     timers,
     cold,
+    beforeAppend,
     seen,
     changes: () => changes,
     call: async <Name extends keyof Methods & string>(name: Name, input: Input<Methods[Name]>) =>
@@ -152,6 +157,13 @@ describe('an account’s devices', () => {
   it('get read-only API access when they are authorized to read, publish and add devices, but not to write', async () => {
     await at.call('devices.grant', { ...asked, capabilities: ['grant', 'publish', 'read'] })
     expect(at.may(phone)).toEqual(['read'])
+  })
+
+  it('keep the events that arrive while they are being revoked', async () => {
+    const { grant } = await at.call('devices.grant', asked)
+    at.beforeAppend.push(() => at.begins(7, grantSchema.parse(decode(Buffer.from(grant, 'base64url')))))
+    await at.call('devices.revoke', { device: phone })
+    expect(await at.reader.get('SELECT cut FROM device WHERE did = ?', [phone])).toEqual({ cut: 2 })
   })
 
   it('lose access and are disconnected when revoked, and cannot be authorized again', async () => {

@@ -4,9 +4,8 @@ import type { devices } from '../../contract/api/devices.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { Change } from '../../log/append.ts'
+import { revocationOf } from '../../log/append.ts'
 import { ancestorsOf, cutoffForGrant, rootsOf } from '../../log/authority.ts'
-import { endOfChain } from '../../log/forks.ts'
 import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
 
 export interface DeviceDeps extends GrantDeps {
@@ -35,8 +34,7 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
         throw new VivimError('conflict', 'A node cannot revoke its own device. Revoke it from another node.')
       const { listing, device } = await known(account, target)
       if (device.revoked) return {}
-      const end = await endOfChain(reader, account.id, target)
-      const change: Change = { type: 'device.revoked', parts: [{ device: target, ...end }] }
+      const change = revocationOf(target)
       const own = listing.devices.get(account.device)
       const above = ancestorsOf(listing.authority, device.grant).includes(account.device)
       if (above && own?.grant.capabilities.includes('grant') && !cutoffForGrant(listing.authority, own.grant))

@@ -6,6 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
+import { revocationOf } from '../../log/append.ts'
 import { type Cutoff, cutoffForGrant, cutoffOf, rootsOf } from '../../log/authority.ts'
 import { digestOf } from '../../log/encoding/cid.ts'
 import { encode } from '../../log/encoding/dag-cbor.ts'
@@ -66,8 +67,7 @@ export function rootHandlers(deps: RootDeps): Handlers<typeof roots> {
       if (!found) throw new VivimError('not-found', 'The account has no such device.')
       const root = currentRootKey(phraseKeys(phrase, did), rootsOf(authority))
       if (!found.revoked) {
-        const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
-        await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
+        await writer.append(account.id, [revocationOf(device)], root)
         await authorization.refresh(account)
       }
       await replaceGranter(account.id, root.seed)
