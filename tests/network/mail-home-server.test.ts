@@ -119,6 +119,8 @@ it('authorizes the server again after the laptop’s replacement has revoked the
   await laptop.stop()
   await server.call('shares.create', { comment: 'With the new key', policy: { circles: [circle] } })
   await soon(() => textsOn(bo)).toContain('With the new key')
+  // The laptop may then lack the server's latest mailboxes, which come back in the next test.
+  await server.stop()
   await laptop.start()
 })
 
@@ -128,5 +130,10 @@ it('adds a revoked server again with a new link', async () => {
   await soon(homeName).toBe('new laptop')
   await soon(newLink).not.toBe('')
   await server.run(await newLink())
+  await soon(server.page).toContain('Compare the numbers')
+  const addresses = async () =>
+    (await laptop.call('mail.status', {})).relays.filter(({ retired }) => !retired).map(({ address }) => address)
+  const before = await addresses()
   await approve()
+  await soon(addresses).toEqual(before)
 })

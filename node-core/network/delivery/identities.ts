@@ -29,14 +29,20 @@ const homeSchema = z.object({
   /** Never stored. A concurrent claim lost, but contacts prefer its card. */
   isOutranked: z.boolean().optional(),
 })
-type Home = z.infer<typeof homeSchema>
+type Home = z.infer<typeof homeSchema> & {
+  /** Never stored. The concurrent claim that lost to this one. */
+  loser?: Home
+}
 /** Of concurrent claims, the last writer's wins, as in every release. */
 const homes = defineCollection<Home>({
   name: 'delivery.home',
   schema: homeSchema,
-  merge: (older, newer) => (older.term >= newer.term ? { ...newer, term: older.term, isOutranked: true } : newer),
+  merge: (older, newer) => ({ ...newer, loser: older, ...(older.term >= newer.term && { term: older.term, isOutranked: true }) }),
 })
 const HOME = 'home'
+/** A revoked computer's old claim wins when its changes are brought back. The current key is then in the claim that lost. */
+const keyFor = (epoch: string, home: Home | undefined): Home['key'] | undefined =>
+  home && (home.epoch === epoch ? home.key : keyFor(epoch, home.loser))
 /** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
 const keyPairs = defineCollection({ name: 'delivery.key', schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }) })
 
@@ -100,7 +106,7 @@ export function createIdentities(
     const { id, device } = accountOf(account)
     const before = await batch.get(homes, HOME)
     const { epoch } = await credentialsOf(account)
-    let key = before?.epoch === epoch ? before.key : undefined
+    let key = keyFor(epoch, before)
     if (!key) {
       const pair = x25519Of(context.random(32))
       key = pair.publicKey

@@ -12,9 +12,8 @@ import { failureOf, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import { MAX_MAIL_BYTES } from './format.ts'
-import { activeOf, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
+import { activeOf, MAILBOXES, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
 
-const MAILBOXES = 2
 /** Contacts who have not heard of a replacement still write to the old address. */
 const RETIRED_MS = 30 * DAY
 const MAX_RETIRED = 4
@@ -47,6 +46,13 @@ interface ProvisionDeps {
   retryLost(): Promise<void>
   onSetup(setup: Setup): void
   signal: AbortSignal
+}
+
+/** A merged setup can have too many mailboxes, or two on one relay. Good ones stay, and among equals the later ones. */
+function surplusOf(active: readonly Mailbox[], isGood: (one: Mailbox) => boolean): Mailbox[] {
+  const ranked = active.toSorted((a, b) => Number(isGood(a)) - Number(isGood(b)))
+  const kept = ranked.filter((one) => one === ranked.findLast(({ host }) => host === one.host)).slice(-MAILBOXES)
+  return active.filter((one) => !kept.includes(one))
 }
 
 /** Returns the work, which must not overlap itself. */
@@ -112,6 +118,7 @@ export function createProvision(
   async function withoutOldMailboxes(setup: Setup): Promise<Setup> {
     const kept = setup.mailboxes
       .filter(({ retired }) => retired !== null && retired + RETIRED_MS > clock.now())
+      .sort((a, b) => Number(a.retired) - Number(b.retired))
       .slice(-MAX_RETIRED)
     const old = setup.mailboxes.filter((one) => one.retired !== null && !kept.includes(one))
     if (old.length === 0) return setup
@@ -126,12 +133,14 @@ export function createProvision(
     const accountKey = hexOf((await delivery.card(account)).key)
     const { hosts, named } = deps.candidates()
     let setup = await withoutOldMailboxes(before)
-    if (setup.keys[0]?.accountKey !== accountKey)
-      setup = await save({ ...setup, keys: [{ ...x25519Of(random(32)), accountKey }, ...setup.keys].slice(0, MAX_KEYS) })
+    const key = setup.keys.find((one) => one.accountKey === accountKey) ?? { ...x25519Of(random(32)), accountKey }
+    if (key !== setup.keys[0]) setup = await save({ ...setup, keys: [...new Set([key, ...setup.keys])].slice(0, MAX_KEYS) })
     const isUnwanted = ({ host }: Mailbox): boolean => named && !hosts.includes(host)
     const isGood = (one: Mailbox): boolean => one.accountKey === accountKey && !isUnwanted(one) && !deps.lossOf(one.address)
     /** A relay that only lost the address, or whose password is outdated, can give a new one. */
     const blocks = (one: Mailbox): boolean => isGood(one) || (deps.lossOf(one.address) ?? 'login-refused') !== 'login-refused'
+    const surplus = surplusOf(activeOf(setup), isGood)
+    if (surplus.length > 0) setup = await save({ ...setup, mailboxes: retire(setup, surplus) })
 
     for (const host of named ? hosts : shuffled(hosts)) {
       const active = activeOf(setup)

@@ -8,6 +8,7 @@ import { time } from '../../contract/api/fields.ts'
 import type { MailProblem, MailStatus } from '../../contract/api/mail.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
+import { hexOf } from '../../util/bytes.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
@@ -28,8 +29,23 @@ const setupSchema = z.object({
 })
 export type Setup = z.infer<typeof setupSchema>
 /** In the log, so that a restored or newly chosen home node reads the same mailboxes. */
-export const setups = defineCollection({ name: 'mail.setup', schema: setupSchema })
+export const setups = defineCollection<Setup>({ name: 'mail.setup', schema: setupSchema, merge: mergeSetups })
 export const SETUP = 'setup'
+export const MAILBOXES = 2
+
+/**
+ * Two computers can each sign up without knowing of the other, and contacts may have either's card. So every key and mailbox is
+ * kept, and the home node then retires those that it does not need.
+ */
+function mergeSetups(older: Setup, newer: Setup): Setup {
+  const known = new Set(older.keys.map(({ publicKey }) => hexOf(publicKey)))
+  const mailboxes = new Map(older.mailboxes.map((one) => [one.address, one]))
+  for (const one of newer.mailboxes) if (one.retired !== null || !mailboxes.has(one.address)) mailboxes.set(one.address, one)
+  return {
+    keys: [...newer.keys.filter(({ publicKey }) => !known.has(hexOf(publicKey))), ...older.keys],
+    mailboxes: [...mailboxes.values()],
+  }
+}
 
 export const readSetup = (records: Records): Promise<Setup> =>
   records.cached([setups], SETUP, async () => (await records.get(setups, SETUP)) ?? { keys: [], mailboxes: [] })
@@ -38,7 +54,9 @@ export const activeOf = ({ mailboxes }: Setup): Mailbox[] => mailboxes.filter(({
 
 /** What the contact card says. */
 export function publicPart(setup: Setup): Mailboxes | undefined {
-  const addresses = activeOf(setup).map(({ address }) => address)
+  const addresses = activeOf(setup)
+    .slice(-MAILBOXES)
+    .map(({ address }) => address)
   return setup.keys[0] && addresses.length > 0 ? { key: new Uint8Array(setup.keys[0].publicKey), addresses } : undefined
 }
 
