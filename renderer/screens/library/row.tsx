@@ -68,12 +68,13 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
     summary !== undefined && conversationLength(summary, text),
     Boolean(summary?.projectId) && (summary?.projectName ?? text('projects.unnamed')),
   ]
+  const factsText = facts.filter(Boolean).join(' · ')
   return (
     <>
       <Row
         href={entry.href}
         large={large}
-        title={large ? undefined : `${title ?? ''}\n${facts.filter(Boolean).join(' · ')}`.trim()}
+        title={large ? undefined : `${title ?? ''}\n${factsText}`.trim()}
         icon={selecting && <Box size={16} aria-hidden />}
         name={
           title ? (
@@ -114,9 +115,7 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
         ) : (
           <OutcomeLine conversation={entry.id} source={entry.source} />
         )}
-        <span className={large ? css.facts : 'visually-hidden'}>
-          <DotSeparated facts={facts} />
-        </span>
+        <span className={large ? css.facts : 'visually-hidden'}>{large ? <DotSeparated facts={facts} /> : factsText}</span>
       </Row>
       <button
         type="button"

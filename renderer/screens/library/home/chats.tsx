@@ -7,6 +7,7 @@ import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { useSettled } from '../../../app/preload.ts'
 import { DotSeparated } from '../../../components/dotted.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
@@ -26,19 +27,21 @@ export interface Chat {
 }
 
 export function Chats({ title, chats, now }: { title: string; chats: readonly Chat[] | undefined; now: number }) {
+  // Each question that arrives would interrupt the rendering of the sidebar's list.
+  const isSettled = useSettled()
   return (
     <Section title={title} first={5} layout="rows">
       {chats?.map((chat) => (
-        <ChatRow key={chat.conversation} chat={chat} now={now} />
+        <ChatRow key={chat.conversation} chat={chat} now={now} isSettled={isSettled} />
       ))}
     </Section>
   )
 }
 
-function ChatRow({ chat, now }: { chat: Chat; now: number }) {
+function ChatRow({ chat, now, isSettled }: { chat: Chat; now: number; isSettled: boolean }) {
   const text = useText()
   const intl = useIntl()
-  const words = useFirstWords(chat.conversation, true).data ?? ''
+  const words = useFirstWords(chat.conversation, isSettled).data ?? ''
   const question = chat.title === null || chat.title === words ? '' : words
   return (
     <Row
@@ -51,7 +54,7 @@ function ChatRow({ chat, now }: { chat: Chat; now: number }) {
         </span>
       }
     >
-      <RowLine>{readableSnippet({ text: question, marks: [] }, text('places.formula')).text}</RowLine>
+      <RowLine>{question && readableSnippet({ text: question, marks: [] }, text('places.formula')).text}</RowLine>
     </Row>
   )
 }
