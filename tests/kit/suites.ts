@@ -160,10 +160,13 @@ function projectOf(file: string): 'unit' | 'ui' | 'dom' | 'programs' | 'isolated
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
 }
 
+const allFiles = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root }).map((file) =>
+  file.replaceAll('\\', '/'),
+)
+
 /** The files of a suite, or of all suites if none is given, by project. `only` selects groups of the release suite. */
 export function testFiles(suite?: string, only?: readonly string[]): Record<ReturnType<typeof projectOf>, string[]> {
-  const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
-    .map((file) => file.replaceAll('\\', '/'))
+  const files = allFiles
     .filter((file) => !suite || suiteOf(file) === suite)
     .filter((file) => !only || only.includes(groupOf(file) ?? ''))
   return { unit: [], ui: [], dom: [], programs: [], isolated: [], node: [], ...Object.groupBy(files, projectOf) }

@@ -51,7 +51,7 @@ function unsaid(message: string, locale: string): string[] {
         const own = Object.keys(element.options).filter((option) => !option.startsWith('=') && option !== 'other')
         // Where nothing is inflected there is nothing to miss.
         if (own.length === 0) continue
-        const rules = new Intl.PluralRules(locale, { type: element.pluralType ?? 'cardinal' })
+        const rules = parser.getPluralRules(locale, { type: element.pluralType ?? 'cardinal' })
         for (let number = 0; number <= 120; number++) {
           const category = rules.select(number)
           if (!(`=${number}` in element.options) && !(category in element.options)) missing.add(category)
@@ -74,7 +74,7 @@ function usedInCode(): { exact: Set<string>; patterns: RegExp[] } {
     cwd: root,
   }).filter((path) => !/\.test\.|[\\/]messages[\\/]/.test(path))
   for (const path of files) {
-    const source = ts.createSourceFile(path, readFileSync(join(root, path), 'utf8'), ts.ScriptTarget.Latest, true)
+    const source = ts.createSourceFile(path, readFileSync(join(root, path), 'utf8'), ts.ScriptTarget.Latest)
     const visit = (node: ts.Node): void => {
       if (ts.isStringLiteralLike(node)) exact.add(node.text)
       // Only what begins with a screen’s name: anything else would match everything.
@@ -139,11 +139,13 @@ describe('the UI translation files', () => {
   it.each(languages)('have every English key, with the same placeholders, in the language %s', async (language) => {
     const messages: Readonly<Record<string, string>> = await loadMessages(language)
     expect(Object.keys(messages).sort()).toEqual(Object.keys(english).sort())
-    for (const [id, message] of Object.entries(messages)) {
-      expect(message.trim(), id).not.toBe('')
-      expect(needsOf(message, language), id).toEqual(needsOf(english[id] ?? '', 'en'))
-      expect(unsaid(message, language), id).toEqual([])
-    }
+    const wrong = Object.entries(messages).filter(
+      ([id, message]) =>
+        message.trim() === '' ||
+        needsOf(message, language).join() !== needsOf(english[id] ?? '', 'en').join() ||
+        unsaid(message, language).length > 0,
+    )
+    expect(wrong).toEqual([])
   })
 
   it('have the same placeholders in each English message before and after pseudo-localization', () => {
