@@ -2,6 +2,7 @@
 import { createContext, type ReactNode, use, useId } from 'react'
 import { PageHead } from './page.tsx'
 import css from './parts.module.css'
+import { Row } from './row.tsx'
 
 /** A page with a title, description and sections. */
 export const Page = ({ title, lead, children }: { title: string; lead?: ReactNode; children: ReactNode }) => (
@@ -50,15 +51,19 @@ export const Entry = (props: {
   children?: ReactNode
 }) => (
   <li className={css.entry}>
-    <div className={css.told}>
-      <span className={css.name}>
-        <bdi>{props.name}</bdi>
-        {props.own && <span className={css.own}>{props.own}</span>}
-        {props.state && <span className={css.state}>{props.state}</span>}
-      </span>
-      {props.children}
-    </div>
-    {props.actions && <div className={css.actions}>{props.actions}</div>}
+    <Row
+      wrap
+      name={
+        <>
+          <bdi>{props.name}</bdi>
+          {props.own && <span className={css.own}>{props.own}</span>}
+          {props.state && <span className={css.state}>{props.state}</span>}
+        </>
+      }
+      actions={props.actions ?? null}
+    >
+      <span className={css.told}>{props.children}</span>
+    </Row>
   </li>
 )
 /** A detail line of an item. */

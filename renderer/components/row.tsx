@@ -1,4 +1,4 @@
-/** The parts of every list of links or results, in the sidebar, on pages and in dialogs. */
+/** The parts of every list's rows, in the sidebar, on pages and in dialogs. */
 import type { ComponentProps, ElementType, HTMLAttributes, ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useText } from '../app/language/language.tsx'
@@ -19,22 +19,28 @@ export interface RowProps extends HTMLAttributes<HTMLElement> {
   current?: boolean | undefined
   /** For a list that is a page's content. */
   large?: boolean
+  /** For a name that must be read whole. It then has the page's direction. */
+  wrap?: boolean
+  /** Buttons and badges. They stand beside the link, or below it if there is no room. */
+  actions?: ReactNode
 }
 
-/** A link, button or option with a name. `children` are further lines. */
-export function Row({ as = 'div', name, icon, aside, facts, current, large, className = '', children, ...link }: RowProps) {
+/** A link, button, option or plain entry with a name. `children` are further lines. */
+export function Row(props: RowProps) {
+  const { as = 'div', name, icon, aside, facts, current, large, wrap, actions, className = '', children, ...link } = props
   // The browser scrolls to a fragment itself.
   const Tag: ElementType = link.href === undefined ? as : link.href.startsWith('#') ? 'a' : Link
-  return (
+  const row = (
     <Tag
       className={`${css.row} ${className}`}
       aria-current={current ? 'page' : undefined}
       data-large={large || undefined}
+      data-wrap={wrap || undefined}
       {...link}
     >
       {icon}
       <span className={css.lines}>
-        <span className={css.name} dir="auto">
+        <span className={css.name} dir={wrap ? undefined : 'auto'}>
           {name}
         </span>
         {aside && <small className={css.aside}> {aside}</small>}
@@ -46,6 +52,13 @@ export function Row({ as = 'div', name, icon, aside, facts, current, large, clas
         {children}
       </span>
     </Tag>
+  )
+  if (actions === undefined) return row
+  return (
+    <div className={css.withActions}>
+      {row}
+      <div className={css.actions}>{actions}</div>
+    </div>
   )
 }
 

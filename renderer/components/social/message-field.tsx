@@ -5,8 +5,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useAccount } from '../../queries/account.ts'
 import menu from '../overlays/menu.module.css'
 import { mentionOf, suggest, typedMention } from './mention-names.ts'
-import { Avatar, PersonNames } from './person.tsx'
-import css from './social.module.css'
+import { PersonOption } from './person.tsx'
 
 interface Props extends Omit<ComponentProps<'textarea'>, 'onChange'> {
   ref: RefObject<HTMLTextAreaElement | null>
@@ -94,21 +93,17 @@ export function MessageField({ change, send, readers, isPublic = false, onKeyDow
             onMouseDown={(event) => event.preventDefault()}
           >
             {offered.map((person, n) => (
-              // biome-ignore lint/a11y/useKeyWithClickEvents: the field handles the keys.
-              <div
+              <PersonOption
                 key={person.id}
                 id={`${id}-${n}`}
                 role="option"
                 tabIndex={-1}
                 aria-selected={n === active}
                 data-active-item={n === active || undefined}
-                className={`${menu.item} ${css.suggestion}`}
+                person={person}
                 onMouseMove={() => setActive(n)}
                 onClick={() => complete(person)}
-              >
-                <Avatar person={person} size="small" />
-                <PersonNames person={person} />
-              </div>
+              />
             ))}
           </Popover>
         </PopoverProvider>

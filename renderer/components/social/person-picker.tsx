@@ -12,7 +12,7 @@ import fields from '../forms/fields.module.css'
 import { handleSubmit } from '../forms/handle-submit.ts'
 import { ErrorNotice, ErrorSubject, Notice } from '../notice.tsx'
 import menu from '../overlays/menu.module.css'
-import { Avatar, PersonNames } from './person.tsx'
+import { PersonOption } from './person.tsx'
 import css from './social.module.css'
 
 const MAX_SUGGESTIONS = 6
@@ -96,14 +96,11 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
         {suggestions.map((person) => (
           <ComboboxItem
             key={person.id}
-            className={`${menu.item} ${css.suggestion}`}
+            render={<PersonOption person={person} />}
             focusOnHover
             setValueOnClick={false}
             onClick={() => choose(person)}
-          >
-            <Avatar person={person} size="small" />
-            <PersonNames person={person} />
-          </ComboboxItem>
+          />
         ))}
       </ComboboxPopover>
       <ErrorSubject value="person">

@@ -1,9 +1,9 @@
-import type { CSSProperties, ReactNode } from 'react'
-import { Link } from 'wouter'
+import type { CSSProperties } from 'react'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { shortHandle } from '../format/short-handle.ts'
+import { Row, RowLine, type RowProps } from '../row.tsx'
 import css from './social.module.css'
 import { useImage } from './use-image.ts'
 
@@ -30,27 +30,22 @@ export function Avatar({ person: { id, name, avatar }, size }: { person: Person;
   return image ? <img className={css.avatar} data-size={size} src={image} alt="" /> : <Monogram id={id} name={name} size={size} />
 }
 
-export const PersonNames = ({ person: { name, handle }, bio }: { person: Person; bio?: string | undefined }) => (
-  <span className={css.names}>
-    <b dir="auto">{name}</b>
-    <span className={css.soft} dir="ltr">
-      {shortHandle(handle)}
-    </span>
-    {bio && (
-      <span className={css.bio} dir="auto">
-        {bio}
-      </span>
-    )}
-  </span>
+interface PersonRowProps extends Omit<RowProps, 'name'> {
+  person: Person
+  bio?: string | undefined
+}
+
+/** An avatar and name without a link, for a list of choices. */
+export const PersonOption = ({ person, bio, ...row }: PersonRowProps) => (
+  <Row icon={<Avatar person={person} size="small" />} name={person.name} {...row}>
+    <RowLine>
+      <bdi dir="ltr">{shortHandle(person.handle)}</bdi>
+    </RowLine>
+    {bio && <RowLine>{bio}</RowLine>}
+  </Row>
 )
 
 /** An avatar and name that link to the profile, followed by badges or actions. */
-export const PersonRow = ({ person, bio, children }: { person: Person; bio?: string; children?: ReactNode }) => (
-  <div className={css.row}>
-    <Link href={profilePath(person.id)} className={css.person}>
-      <Avatar person={person} />
-      <PersonNames person={person} bio={bio} />
-    </Link>
-    {children}
-  </div>
+export const PersonRow = ({ person, bio, children = null }: PersonRowProps) => (
+  <PersonOption person={person} bio={bio} href={profilePath(person.id)} icon={<Avatar person={person} />} actions={children} />
 )

@@ -3,6 +3,7 @@ import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
+import { Row, RowFacts } from '../row.tsx'
 import css from './waiting-drafts.module.css'
 
 const SHOWN = 3
@@ -18,18 +19,9 @@ export default function WaitingDrafts() {
       <ul>
         {data.items.map(({ id, title, summary, circles, created }) => (
           <li key={id}>
-            <Link href={`/shares/${id}`}>
-              <bdi>{title || summary || text('social.post')}</bdi>
-            </Link>
-            <small>
-              {circles.map(({ id: circle, name }) => (
-                <span key={circle}>
-                  <bdi>{name}</bdi>
-                  {' · '}
-                </span>
-              ))}
-              <TimeAgo time={created} />
-            </small>
+            <Row href={`/shares/${id}`} name={title || summary || text('social.post')} aside={<TimeAgo time={created} />}>
+              {circles.length > 0 && <RowFacts facts={circles.map(({ name }) => name)} />}
+            </Row>
           </li>
         ))}
       </ul>

@@ -1,6 +1,5 @@
 import { Bell, CircleDashed, Heart, type LucideIcon, MessageCircle, Phone, Repeat2, Send, UserPlus } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
-import { Link } from 'wouter'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { consents } from '../../../node-core/contract/api/social/consents.ts'
 import { type Notification, notifications } from '../../../node-core/contract/api/social/notifications.ts'
@@ -12,6 +11,7 @@ import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { plainText } from '../../components/format/plain-text.ts'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
+import { Row, RowLine } from '../../components/row.tsx'
 import { ActionButton, PagedList, Pending } from '../../components/social/controls.tsx'
 import { Avatar, profilePath } from '../../components/social/person.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
@@ -74,7 +74,7 @@ export default function NotificationsScreen() {
   )
 }
 
-interface RowProps {
+interface NoticeProps {
   about: { from: Person; kind: string; text: string; time: number; written?: number | undefined }
   words: string
   path: string
@@ -82,27 +82,27 @@ interface RowProps {
   children?: ReactNode
 }
 
-function Row({ about: { from, kind, text: excerpt, time, written }, words, path, unread, children }: RowProps) {
+function Notice({ about: { from, kind, text: excerpt, time, written }, words, path, unread, children }: NoticeProps) {
   const text = useText()
   const Icon = icons[kind.split('-')[0] ?? ''] ?? Bell
   return (
     <article className={css.notice} data-unread={unread || undefined}>
-      <span className={css.face}>
-        <Avatar person={from} />
-        <Icon size={12} strokeWidth={2.5} aria-hidden />
-      </span>
-      <div className={css.words}>
-        <p>
-          <Link href={path}>{words}</Link> <TimeAgo time={written ?? time} />
-          {unread && <span className="visually-hidden"> {text('chat.unread')}</span>}
-        </p>
-        {excerpt && (
-          <span className={css.excerpt} dir="auto">
-            {withChips(plainText(excerpt, text('places.formula')))}
+      <Row
+        wrap
+        href={path}
+        icon={
+          <span className={css.face}>
+            <Avatar person={from} />
+            <Icon size={12} strokeWidth={2.5} aria-hidden />
           </span>
-        )}
-      </div>
-      <div className={css.actions}>{children}</div>
+        }
+        name={words}
+        aside={<TimeAgo time={written ?? time} />}
+        actions={children}
+      >
+        {unread && <span className="visually-hidden"> {text('chat.unread')}</span>}
+        {excerpt && <RowLine>{withChips(plainText(excerpt, text('places.formula')))}</RowLine>}
+      </Row>
     </article>
   )
 }
@@ -114,7 +114,7 @@ function Request({ request }: { request: StrangerRequest }) {
   const phone = (['phone', 'phone-again'] as const).find((one) => one === kind)
   const message = kind === 'follow' ? 'follow-request' : kind === 'circle' ? 'circle-invite' : 'request'
   return (
-    <Row
+    <Notice
       about={request}
       words={text(invite ? `friends.request.${invite}` : phone ? `delta.request.${phone}` : `social.notice.${message}`, {
         name: from.name,
@@ -124,7 +124,7 @@ function Request({ request }: { request: StrangerRequest }) {
     >
       <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(people['requests.accept'], { id })} />
       <ActionButton label={text('social.decline')} action={(call) => call(people['requests.decline'], { id })} />
-    </Row>
+    </Notice>
   )
 }
 
@@ -134,11 +134,11 @@ function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread
   const grouped = groupedKinds.find((one) => one === kind && rest.length > 0)
   const words = grouped ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length }) : wordsOf(first, text)
   return (
-    <Row about={first} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
+    <Notice about={first} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
       {kind === 'follow' &&
         [first, ...rest].map((one) => <FollowBack key={one.id} notice={one} named={rest.length > 0} />).slice(0, 3)}
       {kind === 'circle-invite' && subject && <Invitation circle={subject} />}
-    </Row>
+    </Notice>
   )
 }
 

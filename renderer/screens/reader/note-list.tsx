@@ -2,6 +2,7 @@ import { useIntl } from 'react-intl'
 import { stripMarkdown } from '../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { Row, RowFacts } from '../../components/row.tsx'
 import { type Note, type Target, useNotes } from '../../queries/library/notes.ts'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './note-list.module.css'
@@ -30,14 +31,17 @@ function NoteLink({ note, whole, go }: { note: Note; whole: boolean; go: (target
   const text = useText()
   const intl = useIntl()
   return (
-    <button type="button" className={css.note} onClick={() => note.target && go(note.target)}>
-      <span className={css.words} dir="auto">
-        {stripMarkdown({ text: note.text, marks: [] }).text}
-      </span>
-      <span className={css.foot}>
-        {intl.formatDate(note.updated, { dateStyle: 'medium' })}
-        {whole && ` · ${text('reader.notes.whole')}`}
-      </span>
-    </button>
+    <Row
+      as="button"
+      wrap
+      name={
+        <span className={css.words} dir="auto">
+          {stripMarkdown({ text: note.text, marks: [] }).text}
+        </span>
+      }
+      onClick={() => note.target && go(note.target)}
+    >
+      <RowFacts facts={[intl.formatDate(note.updated, { dateStyle: 'medium' }), whole && text('reader.notes.whole')]} />
+    </Row>
   )
 }

@@ -3,6 +3,7 @@ import { VList, type VListHandle } from 'virtua'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { Row } from '../../components/row.tsx'
 import { type OutlineEntry, useOutline } from '../../queries/library/conversation.ts'
 import type { UnitPath } from '../../queries/library/units.ts'
 import css from './outline.module.css'
@@ -49,9 +50,11 @@ export function Outline({ entries, top, go }: Props & { entries: readonly Headin
   return (
     <VList ref={list} className={css.list} data={entries}>
       {(entry, at) => (
-        <button
+        <Row
           key={entry.index}
-          type="button"
+          as="button"
+          wrap
+          name={<span data-words={entry.text} />}
           className={css.entry}
           data-kind={entry.kind}
           style={{
@@ -60,9 +63,7 @@ export function Outline({ entries, top, go }: Props & { entries: readonly Headin
           aria-current={at === current ? 'location' : undefined}
           aria-label={entry.text}
           onClick={() => go(entry.index)}
-        >
-          <span data-words={entry.text} />
-        </button>
+        />
       )}
     </VList>
   )

@@ -4,8 +4,8 @@ import { reports as methods } from '../../../node-core/contract/api/social/repor
 import { useText } from '../../app/language/language.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { PageSection } from '../../components/parts.tsx'
+import { Row } from '../../components/row.tsx'
 import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
-import css from '../../components/social/social.module.css'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
@@ -90,15 +90,19 @@ function Domains() {
       </Form>
       <PagedList pages={pages}>
         {({ domain, rule }) => (
-          <div key={domain} className={css.row}>
-            <code>{domain}</code>
-            <span className={css.badge}>{text(rule === 'allow' ? 'social.decision.allowed' : 'social.people.blocked')}</span>
-            <ActionButton
-              kind="quiet"
-              label={text('social.remove')}
-              action={(call) => call(delivery['domains.remove'], { domain })}
-            />
-          </div>
+          <Row
+            key={domain}
+            wrap
+            name={domain}
+            aside={text(rule === 'allow' ? 'social.decision.allowed' : 'social.people.blocked')}
+            actions={
+              <ActionButton
+                kind="quiet"
+                label={text('social.remove')}
+                action={(call) => call(delivery['domains.remove'], { domain })}
+              />
+            }
+          />
         )}
       </PagedList>
     </PageSection>
