@@ -157,5 +157,6 @@ it('has every acknowledged write and a valid event log after node, Redis and dat
   for (const node of cluster.nodes)
     for await (const { event, data } of local(node).events('doctor.verify', {}))
       expect(event, JSON.stringify(data)).not.toBe('problem')
-  expect(load.unclearRefusals()).toEqual([])
+  const faults = cluster.nodes.flatMap(({ service }) => service.log().match(/^.*"internal".*$/gm) ?? [])
+  expect(load.unclearRefusals(), faults.join('\n')).toEqual([])
 })

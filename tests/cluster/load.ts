@@ -17,7 +17,7 @@ export type Load = ReturnType<typeof startLoad>
 export function startLoad(url: string, users: readonly User[], pauseMs: number) {
   const acknowledged = new Map(users.map(({ did }) => [did, [] as string[]]))
   const idsOf = ({ did }: User): string[] => acknowledged.get(did) ?? []
-  /** The status and Retry-After of every refused write. */
+  /** The status, Retry-After and body of every refused write. */
   const refusals: { user: User; answer: string }[] = []
   let stopped = false
   const loops = users.map(async (user) => {
@@ -26,7 +26,7 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
         const response = await send(url, 'notes.create', { text: `note ${idsOf(user).length}` }, user.token)
         const body = await response.text()
         if (response.ok) idsOf(user).push(JSON.parse(body).id)
-        else refusals.push({ user, answer: `${response.status} ${response.headers.get('retry-after')}` })
+        else refusals.push({ user, answer: `${response.status} ${response.headers.get('retry-after')} ${body}` })
       } catch {
         // A connection that breaks acknowledges nothing.
       }
@@ -58,7 +58,6 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
       return [...missing]
     },
     /** The proxy answers 502 for a request that was inside a killed node. */
-    unclearRefusals: (): string[] =>
-      refusals.map(({ answer }) => answer).filter((answer) => answer !== '503 1' && !answer.startsWith('502')),
+    unclearRefusals: (): string[] => refusals.map(({ answer }) => answer).filter((answer) => !/^(503 1|502) /.test(answer)),
   }
 }

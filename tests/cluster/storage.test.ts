@@ -91,6 +91,20 @@ describe('account leases (one cluster process’s exclusive right to write an ac
     expect(await one.storage.all('SELECT * FROM item')).toEqual([{ account: 7, n: 1 }])
   })
 
+  it('are refused to a process that is evicted while it asks for one', async () => {
+    const url = await emptySchema()
+    const { leases } = await member(url, 'one')
+    const evictor = new pg.Client(url)
+    await evictor.connect()
+    onTestFinished(() => evictor.end())
+    await evictor.query('BEGIN; DELETE FROM cluster_process')
+    const asked = leases.acquire(7).catch((error) => error)
+    const waiting = 'SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))'
+    await expect.poll(async () => (await evictor.query(waiting)).rowCount).toBe(1)
+    await evictor.query('COMMIT')
+    expect(await asked).toEqual({ address: null })
+  })
+
   /** Two processes, of which the first holds an account that has replaced its device `old` with `laptop`. */
   async function withAccount() {
     const url = await emptySchema()

@@ -38,7 +38,7 @@ export function openLeases({ url, holder, leaseMs }: LeaseOptions): Leases {
   const evictExpired = () => query('DELETE FROM cluster_process WHERE expires < clock_timestamp() AND id <> ?', [holder])
   const leave = async () => void (await query('DELETE FROM cluster_process WHERE id = ?', [holder], heartbeat))
   const take = async (account: number): Promise<boolean> => {
-    const sql = `INSERT INTO account_lease (id, holder) SELECT ?, id FROM cluster_process WHERE id = ?
+    const sql = `INSERT INTO account_lease (id, holder) SELECT ?, id FROM cluster_process WHERE id = ? FOR KEY SHARE
       ON CONFLICT (id) DO UPDATE SET holder = excluded.holder WHERE account_lease.holder IS NULL RETURNING id`
     return (await query(sql, [account, holder])).length > 0
   }
