@@ -14,10 +14,13 @@ import { Pending } from '../../components/social/controls.tsx'
 import { usePages } from '../../queries/api.ts'
 import css from './project.module.css'
 
+export const useConversationsOf = (project: string) =>
+  usePages(conversations['conversations.list'], { project: [project], limit: 40 })
+
 export function ConversationsByDay({ project }: { project: string }) {
   const text = useText()
   const intl = useIntl()
-  const { items, error, more } = usePages(conversations['conversations.list'], { project: [project], limit: 40 })
+  const { items, error, more } = useConversationsOf(project)
   if (!items) return <Pending error={error} />
   if (items.length === 0) return <Empty title={text('team.project.empty')}>{text('team.project.empty.text')}</Empty>
   const dated = items.map((item) => ({ ...item, time: lastMessageOf(item) }))

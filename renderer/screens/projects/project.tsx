@@ -16,7 +16,7 @@ import { Pending, Tabs } from '../../components/social/controls.tsx'
 import social from '../../components/social/social.module.css'
 import { useRead } from '../../queries/api.ts'
 import { Activity } from './activity.tsx'
-import { ConversationsByDay } from './conversations-by-day.tsx'
+import { ConversationsByDay, useConversationsOf } from './conversations-by-day.tsx'
 import css from './project.module.css'
 import { WaitingOffers } from './waiting-offers.tsx'
 
@@ -28,6 +28,8 @@ const tabs = ['conversations', 'changes', 'tokens', 'team'] as const
 export default function ProjectScreen({ id }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(projects['projects.get'], { project: id })
+  // The first tab's list loads at the same time.
+  useConversationsOf(id)
   // It was merged into another.
   if (data && data.id !== id) return <Redirect to={`/projects/${data.id}`} replace />
   return (
