@@ -132,7 +132,8 @@ const codeOf = (cause: Error): string => ('code' in cause && typeof cause.code =
 
 /** Responds with 400 to malformed HTTP, which never reaches a route. */
 export function refuseMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
-  if (!socket.writable) return void socket.destroy()
+  // Browsers open spare connections. They would take an answer to the timeout for the answer to their next request.
+  if (!socket.writable || error.code === 'ERR_HTTP_REQUEST_TIMEOUT') return void socket.destroy()
   const tooLong = 'The address or the headers are too long. If you shared a text, copy it and paste it under Import instead.'
   const body = JSON.stringify(
     toProblem(new VivimError('bad-request', error.code === 'HPE_HEADER_OVERFLOW' ? tooLong : undefined)),
