@@ -145,18 +145,19 @@ export async function compareWithRelease(browser: Browser, commit: string, conve
   const folders = await preparedFolders(commit, released, conversations, seed)
   async function start(folder: string, built: string) {
     const node = cleanup.adopt(await serve(folder, [], undefined, built), (one) => one.stop())
-    const context = cleanup.use(await browser.newContext({ viewport: { width: 1280, height: 800 } }))
     await afterIdleWork(node)
-    await signIn(node, await context.newPage())
     const sessions = await node.get('/api/v1/conversations?source=claude-code&limit=1')
     const [long] = sessionList.parse(JSON.parse(sessions.body.toString())).items
     const samples = Object.fromEntries(Object.keys(targets).map((figure) => [figure, [] as number[]])) as Samples
-    return { node, context, long, samples }
+    return { node, long, samples }
   }
   const [ours, theirs] = [await start(folders.ours, program), await start(folders.theirs, released)]
   for (let round = 1; round <= rounds; round++) {
     say(`Round ${round} …`)
-    for (const { node, context, long, samples } of round % 2 ? [ours, theirs] : [theirs, ours]) {
+    for (const { node, long, samples } of round % 2 ? [ours, theirs] : [theirs, ours]) {
+      // Each turn has new connections, because 0.6.0 answers 400 on one that was left unused.
+      await using context = await browser.newContext({ viewport: { width: 1280, height: 800 } })
+      await signIn(node, await context.newPage())
       const usable = async (path: string, selector: string) =>
         (await loads(context, node.origin + path, 5, selector)).map((one) => one.usable)
       samples['home'].push(...(await usable('/', 'body:has([data-conversation]) [data-home]')))
