@@ -35,11 +35,15 @@ export function createIdentities(deps: DeltaChatDeps, signal: AbortSignal) {
 
   /** `isStrict` also counts a revocation after which the home node has yet to replace the account's key. */
   async function validIdentity(account: Did, isStrict: boolean): Promise<Identity | undefined> {
-    const identity = await storedIdentity(records(account))
+    let identity = await storedIdentity(records(account))
     if (!identity) return undefined
     const { epoch, isKeyCurrent } = await delivery.keyEpoch(account)
-    if (identity.accountKey === (await accountKeyOf(account)) && (isKeyCurrent || !isStrict)) return identity
-    return (await records(account).get(keptEpochs, identity.fingerprint)) === epoch ? identity : undefined
+    // A revoked computer's old identity wins when its changes are brought back, so those that lost count too.
+    for (; identity; identity = identity.loser) {
+      if (identity.accountKey === (await accountKeyOf(account)) && (isKeyCurrent || !isStrict)) return identity
+      if ((await records(account).get(keptEpochs, identity.fingerprint)) === epoch) return identity
+    }
+    return undefined
   }
 
   /** Undefined before the first link, and from the revocation of a lost device until the next link. */

@@ -18,12 +18,15 @@ const identity = z.object({
   /** The account's encryption key at sign-up. Once that is replaced, a revoked device may know the password and the key. */
   accountKey: z.string(),
 })
-export type Identity = z.output<typeof identity>
+export type Identity = z.output<typeof identity> & {
+  /** Never stored. The concurrent identity that lost to this one. */
+  loser?: Identity
+}
 export const SELF = 'self'
 export const identities = defineCollection<Identity>({
   name: 'delta-chat.identity',
   schema: identity,
-  merge: (older, newer) => (older.accountKey === newer.accountKey ? older : newer),
+  merge: (older, newer) => (older.accountKey === newer.accountKey ? older : { ...newer, loser: older }),
 })
 export const storedIdentity = (records: Records): Promise<Identity | undefined> =>
   records.cached([identities], SELF, () => records.get(identities, SELF))
