@@ -16,7 +16,7 @@ import type { CleanupStack } from './cleanup.ts'
 import type { LibraryFeature } from './library.ts'
 import { adaptersOf } from './network/adapters.ts'
 import { openLanAccess } from './network/lan-access.ts'
-import { type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
+import { isReplaced, type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
 import { machineNames } from './network/tls.ts'
 import { watchAgreedChanges } from './storage/agreed-changes.ts'
 import type { StoreWith } from './storage/store.ts'
@@ -164,6 +164,10 @@ export async function createDevices(
     sessions,
     lan,
     reached,
+    strandedDevices: (account: Did): Did[] =>
+      sessions
+        .list(account)
+        .flatMap(({ device }) => (device?.address && isReplaced(device.address, reached().addresses) ? device.did : [])),
     pairings,
     /** Creates the `pairings.*` handlers. Their link for computers needs the mail route, which is created later. */
     pairingHandlers: (computerLink: PairingDeps['computerLink']) =>

@@ -169,9 +169,10 @@ export const features = socialFeatures
   })
   .add('problems', {
     hosted: ['problems'],
-    create: async (context, { status: { optionsFor }, dispatch }) =>
+    create: async (context, { status: { optionsFor }, devices: { strandedDevices }, dispatch }) =>
       (await import('./problems.ts')).createProblemList(context, {
         optionsFor,
+        strandedDevices,
         apiOf: (account) => internalApi(dispatch(), account),
       }),
   })

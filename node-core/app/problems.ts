@@ -13,6 +13,8 @@ interface ProblemListDeps {
   apiOf(account: Did): ApiCall
   /** The options that point a `vivim` command at this node and account. */
   optionsFor(account: Did): string
+  /** The signed-in devices that were paired at an address which the node has lost. */
+  strandedDevices(account: Did): Did[]
 }
 
 /** Shorter than the time for which a relay keeps the mail between computers. */
@@ -65,13 +67,19 @@ async function silentComputers(call: ApiCall, now: number): Promise<UserProblem[
   })
 }
 
+async function goneAddresses(call: ApiCall, stranded: readonly Did[]): Promise<UserProblem[]> {
+  const devices = stranded.length > 0 ? (await call('devices.list', {})).items : []
+  return devices.flatMap(({ did, name }) => (stranded.includes(did) ? { kind: 'address-gone' as const, subject: name } : []))
+}
+
 export function createProblemList(
   { problems, clock, config }: ContextWith<'clock' | 'config' | 'problems'>,
-  { apiOf, optionsFor }: ProblemListDeps,
+  { apiOf, optionsFor, strandedDevices }: ProblemListDeps,
 ): Feature<typeof methods> {
   problems.derive((account) => deviceProblems(apiOf(account)))
   problems.derive((account) => silentComputers(apiOf(account), clock.now()))
   problems.derive((account) => heldGroups(apiOf(account)))
+  problems.derive((account) => goneAddresses(apiOf(account), strandedDevices(account)))
   problems.derive(async () => {
     const subject = syncServiceOf(await realpath(config.dataDirectory))
     return subject ? [{ kind: 'data-folder-synced', subject }] : []

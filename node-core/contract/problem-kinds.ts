@@ -193,6 +193,11 @@ const kinds = {
     screen: '/settings/devices',
     tray: 'sync',
   },
+  'address-gone': {
+    text: '“{subject}” was paired at an address that this computer no longer has. It gets no updates, and may not connect.',
+    action: 'Give this computer its earlier address in your router. Or pair the device again, and revoke its old entry.',
+    screen: '/settings/devices',
+  },
   'notifications-failed': {
     text: 'The system did not show a notification.',
     action: 'Allow VIVIM’s notifications in the system’s settings. On a Mac, only the installed app can show them.',

@@ -27,6 +27,8 @@ export type RemoveCredentials = (texts: readonly string[], bare?: readonly strin
 /** A matched document's current content. */
 export interface MatchedDocument {
   conversation: { id: ConversationId; title: string | null; source: Source } | null
+  /** Set for a message or the title of an archived conversation that came from a share link. */
+  isLinkCopy?: boolean
   kind: 'message' | 'title' | 'note'
   message?: MessageId
   note?: NoteId

@@ -33,5 +33,8 @@ async function prove(fetch: Fetch, device: PairedDevice, signal?: AbortSignal): 
   const { challenge, audience } = await requestJson(fetch, auth['auth.challenge'], { did: account }, undefined, signal)
   if (audience !== device.instance) return undefined
   const signature = toBase64url(await sign(device, 'challenge', encode([challenge, audience, account])))
-  return await requestJson(fetch, auth['auth.session'], { did: account, device: did, challenge, signature }, undefined, signal)
+  // The node tells its owner if it loses this address.
+  const address = auth['auth.session'].input.shape.address.safeParse(globalThis.location?.hostname).data
+  const proof = { did: account, device: did, challenge, signature, address }
+  return await requestJson(fetch, auth['auth.session'], proof, undefined, signal)
 }

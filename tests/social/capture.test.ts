@@ -262,6 +262,24 @@ describe('pasting text or a link to import it', () => {
       expect(await isArchived(await byLink('quinces', 4))).toBe(true)
     })
 
+    it.each([true, false])('is found once after its export has come (perConversation: %s)', async (perConversation) => {
+      const q = perConversation ? 'rowans' : 'sloes'
+      const copy = await byLink(q, 4)
+      await byExport(q, 4)
+      expect(await isArchived(copy)).toBe(true)
+      const { items, total } = await node.call('search.find', { q, perConversation, kind: ['message'] })
+      expect(items).toHaveLength(perConversation ? 1 : 4)
+      expect(total).toBe(items.length)
+      expect(items.map(({ conversation }) => conversation?.id)).not.toContain(copy)
+    })
+
+    it('is still found when it was archived without an export', async () => {
+      const conversation = await byLink('hazels', 2)
+      await node.call('conversations.edit', { conversation, archived: true })
+      await settled(node)
+      expect((await node.call('search.find', { q: 'hazels', kind: ['message'] })).items).toHaveLength(2)
+    })
+
     it('stays in the list when it has messages that the export lacks', async () => {
       await byExport('medlars', 2)
       expect(await isArchived(await byLink('medlars', 6))).toBe(false)

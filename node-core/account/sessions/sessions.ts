@@ -232,10 +232,10 @@ export async function createSessions({
      * every other failure is `unauthenticated`.
      */
     async signInDevice(
-      proof: { account: Did; device: Did; challenge: string; signature: string },
+      proof: { account: Did; device: Did; challenge: string; signature: string; address?: string | undefined },
       first?: SignedEvent,
     ): Promise<DeviceToken> {
-      const { account, device } = proof
+      const { account, device, address } = proof
       const proven = deviceChallenges.answer(proof)
       if (proven && first) await devices.introduce(account, device, first)
       const granted = devices.capabilitiesOf(account, device)
@@ -252,7 +252,7 @@ export async function createSessions({
         created: now,
         used: now,
         key: undefined,
-        device: { did: device, family: { secret: random(32), turn: 1 } },
+        device: { did: device, family: { secret: random(32), turn: 1 }, address },
       }
       await begin(record)
       return deviceTokenFor(record)

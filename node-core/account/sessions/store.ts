@@ -9,8 +9,8 @@ import type { Transactor } from '../../ports/storage.ts'
 import type { RefreshTokenFamily } from './device-proofs.ts'
 
 /**
- * Link sessions renew with the public `key`. Device sessions derive refresh tokens from `family` and `turn`. `name` and
- * `family` are encrypted.
+ * Link sessions renew with the public `key`. Device sessions derive refresh tokens from `family` and `turn`, and keep their
+ * device's address in `name`. `name` and `family` are encrypted.
  */
 export const sessionsMigration = `
 CREATE TABLE session (
@@ -38,8 +38,8 @@ export interface SessionRecord {
   readonly capabilities: readonly Capability[]
   /** The renewal key. Without it or a device, the session ends when its first token expires. */
   readonly key: PublicKey | undefined
-  /** The authenticated device. */
-  readonly device?: { readonly did: Did; readonly family: RefreshTokenFamily }
+  /** The authenticated device, and the IP address to which its copy of the app is tied. */
+  readonly device?: { readonly did: Did; readonly family: RefreshTokenFamily; readonly address?: string | undefined }
 }
 
 export interface SessionStore {
@@ -100,7 +100,7 @@ export function createSessionStore({
       const record = { id, account, name, created, used, capabilities: listOf(bits), key }
       if (row.device === null || !row.family || row.turn === null) return record
       const family = { secret: sealerOf(account).open(familyPlace(id), row.family), turn: row.turn }
-      return { ...record, device: { did: row.device, family } }
+      return { ...record, name: null, device: { did: row.device, family, address: name ?? undefined } }
     } catch (error) {
       if (isVivimError(error, 'unavailable', 'seal-broken')) return undefined
       throw error
@@ -114,7 +114,8 @@ export function createSessionStore({
     },
     async put({ id, account, name, created, used, capabilities: list, key, device }) {
       if (!key && !device && !shared) return
-      const sealed = name === null ? null : sealerOf(account).seal(place(id), Buffer.from(name))
+      const text = name ?? device?.address
+      const sealed = text === undefined ? null : sealerOf(account).seal(place(id), Buffer.from(text))
       await change(
         `INSERT INTO session (account, id, created, used, capabilities, key, name, device, family, turn)
           VALUES (${accountOf}, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { adaptersOf } from './adapters.ts'
-import { reachableAddresses } from './reachable-addresses.ts'
+import { isReplaced, reachableAddresses } from './reachable-addresses.ts'
 
 const own = 'http://127.0.0.1:4747'
 const root = { bytes: new Uint8Array(0), fingerprint: 'AA' }
@@ -59,4 +59,13 @@ it.for([
     ],
     certificate: { page: 'http://192.168.1.5:4747', fingerprint: 'AA' },
   })
+})
+
+it.each([
+  ['has another address in that network', ['https://192.168.1.6:4747', 'https://shelf.local:4747'], true],
+  ['has that address beside another', ['https://192.168.1.6:4747', 'https://192.168.1.5:4747'], false],
+  ['is in another network', ['https://192.168.10.5:4747'], false],
+  ['is in no network', [own], false],
+])('tells whether a phone’s address was replaced when the node %s', (_, urls, expected) => {
+  expect(isReplaced('192.168.1.5', urls)).toBe(expected)
 })

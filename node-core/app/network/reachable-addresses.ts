@@ -48,6 +48,16 @@ export function reachableAddresses(
   }
 }
 
+/**
+ * Whether the node has another IPv4 address in place of this one, in the same /24 network. A laptop that is only away from
+ * home is usually in another network.
+ */
+export function isReplaced(address: string, urls: readonly string[]): boolean {
+  const networkOf = (one: string): string => one.slice(0, one.lastIndexOf('.'))
+  const neighbours = urls.map((url) => new URL(url).hostname).filter((one) => networkOf(one) === networkOf(address))
+  return neighbours.length > 0 && !neighbours.includes(address)
+}
+
 const listensExternally = (host: string): boolean => !isLoopbackAddress(host) && host !== 'localhost'
 
 /** Whether other machines can connect using this certificate name. Wildcards do not count. */

@@ -103,6 +103,7 @@ export const auth = defineMethods({
         .describe(
           'The device’s first event, containing its grant from the root key. Lets a device unknown to this node sign in.',
         ),
+      address: z.ipv4().optional().describe('The IP address to which a browser’s copy of the app is tied.'),
     }),
     output: deviceToken.extend({ host }),
     errors: ['unauthenticated', 'device-revoked', 'device-forked'],

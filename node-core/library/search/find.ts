@@ -3,6 +3,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
+import type { ConversationId } from '../../contract/ids.ts'
 import { withoutCutWord } from '../../contract/library/title.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import type { Visible } from '../../contract/scope.ts'
@@ -17,6 +18,7 @@ import { closeTo, MAX_CLOSE, type Vector } from './meaning/closeness.ts'
 import type { Hit as FusedHit } from './meaning/source.ts'
 import type { StoredVectors } from './meaning/stored.ts'
 import { bareSecretsOf, cachedRemoval } from './redacted.ts'
+import { withoutRepeats } from './repeats.ts'
 import { conversationFilter, tagHits, withDerivedTitles } from './tags.ts'
 import { languageOf } from './text/languages.ts'
 import { parseQuery, type Query } from './text/query.ts'
@@ -101,6 +103,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
     isScoreSafe = !withoutSecrets,
   ) {
     const items: FusedHit[] = []
+    const linkCopies = new Set<ConversationId | undefined>()
     for (let first = 0; first < hits.length; first += HITS_PER_BATCH) {
       if (first > 0) await setImmediate(undefined, { signal })
       const batch = hits.slice(first, first + HITS_PER_BATCH)
@@ -112,6 +115,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       for (const hit of batch) {
         const document = documents.get(hit)
         if (!document) continue
+        if (document.isLinkCopy) linkCopies.add(document.conversation?.id)
         const { query, nearest, score, passages } = hit
         const others = (hit.also ?? []).flatMap((other) => documents.get(other) ?? [])
         items.push({
@@ -128,7 +132,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
         })
       }
     }
-    return items
+    return linkCopies.size > 0 ? withoutRepeats(items, linkCopies) : items
   }
 
   async function closeHits(
@@ -205,15 +209,12 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       : await listMessages(asked, skipped === undefined ? position : undefined)
     const next = skipped === undefined || list.next === undefined ? list.next : options.limit
     const hits = list.hits.slice(skipped)
+    const marked = meaning ? hits.map((hit) => ({ ...hit, isStrong: hasMostWords(hit) })) : hits
+    const items = await viewsOf(account, marked, withoutSecrets, signal)
     return {
-      items: await viewsOf(
-        account,
-        meaning ? hits.map((hit) => ({ ...hit, isStrong: hasMostWords(hit) })) : hits,
-        withoutSecrets,
-        signal,
-      ),
+      items,
       next: next === undefined ? null : cursorOf(next),
-      total: list.total,
+      total: list.total && list.total - (hits.length - items.length),
       ...(list.nearest && { nearest: true }),
     }
   }

@@ -43,7 +43,7 @@ const list = command({
         const seen = lastSeen === null ? 'never seen' : `seen ${formatDateTime(lastSeen)}`
         const synced = lastSynced === null ? '' : `  synced ${formatDateTime(lastSynced)}`
         terminal.print(
-          `${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}${needsUpdate ? '  (needs an update to sync)' : ''}${needsAuthorization ? '  (added by a revoked device: authorize or revoke it)' : ''}`,
+          `${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}${needsUpdate ? '  (needs an update to read newer changes)' : ''}${needsAuthorization ? '  (added by a revoked device: authorize or revoke it)' : ''}`,
         )
       }
     return 0

@@ -1,5 +1,6 @@
 /** Resolves search filters and hits against the library. */
 
+import { isShareKey } from '../../../contract/capture.ts'
 import type { Message } from '../../../contract/content.ts'
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
 import { partsWithTexts, textsOfParts } from '../../../contract/library/part-texts.ts'
@@ -101,6 +102,7 @@ export function createHitResolver(
     const labels = tags.flatMap(([tag, having]) => (having.includes(shown.row.id) ? [`#${tag}`] : []))
     return {
       conversation: aboutOf(shown),
+      isLinkCopy: isLinkCopy(shown),
       kind: 'title',
       role: null,
       time: shown.row.updated || null,
@@ -208,6 +210,8 @@ const aboutOf = ({ id, head, source }: VisibleConversation): MatchedDocument['co
   source,
 })
 
+const isLinkCopy = ({ row, head }: VisibleConversation): boolean => row.archived === 1 && isShareKey(head.key)
+
 /** The messages above `entry`, oldest first. Results of parallel calls may be messages of their own, so one is not enough. */
 export async function messagesBefore(library: Library, shown: VisibleConversation, entry: TreeEntry): Promise<Message[]> {
   const indexed = await library.indexed(shown)
@@ -224,6 +228,7 @@ function messageDocument(library: Library, shown: VisibleConversation, entry: Tr
   const id = idOfEntry(shown.id, entry.id)
   return {
     conversation: aboutOf(shown),
+    isLinkCopy: isLinkCopy(shown),
     kind: 'message',
     message: id,
     role: entry.role,
