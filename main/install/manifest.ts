@@ -1,4 +1,4 @@
-/** What `npm start` records in the manifest of the app that it installs. Downloaded packages have no such record. */
+/** The record that `npm start` adds to the manifest of the app that it installs. Downloaded packages have no such record. */
 import { z } from 'zod'
 import { attempt } from '../../node-core/contract/attempt.ts'
 import { versionPattern } from '../../node-core/contract/versions.ts'

@@ -21,7 +21,7 @@ const QUIT_POLL_MS = 500
 const QUIT_POLLS = 120
 
 const request = z.object({ installer: z.enum(['quit', 'wait']) })
-/** What a second instance asks for, if it is one of these steps. */
+/** The step that a second instance asks for, if any. */
 export const installerRequestOf = (data: unknown): z.output<typeof request>['installer'] | undefined =>
   request.safeParse(data).data?.installer
 

@@ -1,4 +1,4 @@
-/** What the app asks of Windows and macOS. Electron is replaced by a record of the calls, so this shows only that they follow its manual. */
+/** The app's calls to Windows and macOS. Electron is replaced by a record of the calls, so this shows only that they follow its manual. */
 import { EventEmitter } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'

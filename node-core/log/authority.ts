@@ -223,7 +223,7 @@ export function decidedAs(authority: Authority, device: Did, later: Review['late
   return [device, ...added].filter((one) => reviewsOf(authority, one).some(({ review }) => review.later === later))
 }
 
-/** What happens to a device's changes beyond the cut that no review names. Discarding wins. */
+/** The decision for a device's changes beyond the cut that no review names. Discarding wins. */
 export function laterChangesOf(authority: Authority, device: Did): 'ask' | 'keep' | 'discard' {
   if (decidedAs(authority, device, 'discard').length > 0) return 'discard'
   // A device that has lost its access may have been the thief's, and agreed in advance.

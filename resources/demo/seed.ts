@@ -78,8 +78,9 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
 
   await Promise.all(
     Object.entries(nodes).map(async ([handle, node]) => {
-      // A throwaway account needs no reminder to write down its phrase.
+      // A throwaway account needs no reminder to write down its phrase, or to make backups.
       await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
+      await node.call('backups.set-schedule', { folder: null, every: 24, keep: 3 })
       await importFrom(node, sample)
       await node.call('profile.set', { handle, ...profiles[handle as keyof typeof profiles] })
     }),
@@ -179,11 +180,13 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     text: 'Dictionaries at least raise a `RuntimeError` when you try this. Lists just carry on.',
   })
   await at(2.5)
-  const tomatoes = await share(bob, undefined, [alice], {
+  const tomatoes = await share(bob, undefined, [alice, emi], {
     items: await importJson(bob, 'conversations.json', balconyExport(Date.now() - 3 * 3_600_000)),
     comment: 'A plan, a diagram for emergencies and a watering calculator. Wish me luck. #garden',
-    policy: { people: [await idOf(alice)] },
+    policy: { people: [await idOf(alice), await idOf(emi)] },
   })
+  const spare = 'Three were plenty for us too. I have two spare pots, if you want them.'
+  await emi.call('feed.reply', { id: tomatoes, quote: 'Three plants are enough for salads', text: spare })
   await alice.call('feed.reply', { id: tomatoes, quote: 'stand each in a tray of water', text: 'Or give me the key.' })
   await at(2)
   const { id: direct } = await bob.call('chats.open', { who: await idOf(alice) })

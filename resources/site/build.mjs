@@ -25,7 +25,7 @@ if (!values['skip-viewer']) await buildViewer(folder)
 writeFileSync(join(folder, 'version.json'), `${JSON.stringify({ version })}\n`)
 for (const name of ['site.js', 'site.css']) copyFileSync(join(import.meta.dirname, name), join(folder, name))
 copyFileSync(join(root, 'renderer/public/icon.svg'), join(folder, 'icon.svg'))
-copyFileSync(join(root, 'resources/pictures/feed.png'), join(folder, 'feed.png'))
+copyFileSync(join(root, 'resources/pictures/post.png'), join(folder, 'post.png'))
 say(`Built the site in ${folder}.`)
 if (!release.repository) say('There is no VIVIM_REPOSITORY_URL, so it offers no downloads and says how to start from the source.')
 

@@ -80,7 +80,7 @@ export const homePage = (release) =>
     body: `${say('h1', 'title')}${say('p', 'about', 'class="lead"')}
 <ul>${['keep', 'share', 'own'].map((id) => say('li', `feature.${id}`)).join('')}</ul>
 ${say('h2', 'get')}${getting(release)}
-<img class="picture" src="feed.png" alt="">`,
+<img class="picture" src="post.png" alt="">`,
   })
 
 /** @param {Release} release */

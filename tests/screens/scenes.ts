@@ -4,6 +4,7 @@ import { pageIds } from '../../renderer/screens/settings/pages.ts'
 import { showFilters } from '../kit/browser/navigate.ts'
 import { appScenes } from './app-scenes.ts'
 import { deviceLanguageScenes, deviceScenes } from './device-scenes.ts'
+import { guideScenes } from './guide.ts'
 import { homeScenes } from './home-scenes.ts'
 import { importScenes } from './import-scenes.ts'
 import { languageScenes } from './language-scenes.ts'
@@ -64,6 +65,7 @@ export const scenes: readonly Scene[] = [
   }),
   ...sampleScenes,
   ...homeScenes,
+  ...guideScenes,
   ...socialScenes,
   ...searchScenes,
   ...importScenes,

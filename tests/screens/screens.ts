@@ -2,12 +2,15 @@
  * Pictures of every screen and state, in three sizes, light and dark, for people to look at:
  * `npm run screens -- [--only PATTERN] [--sizes 1280x800,…] [--out FOLDER]`.
  * The smallest size uses touch. A long screen also gets full-length pictures, `NAME-whole-…`.
+ * With `--guide`, it replaces the manual's pictures instead, and `--only` selects among those.
  */
+import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Page } from 'playwright-core'
 import { withoutStoredPositions } from '../kit/browser/intercept.ts'
+import { guidePictures } from './guide.ts'
 import { openStages, type Stage } from './nodes.ts'
 import type { Scene } from './scene.ts'
 import { scenes } from './scenes.ts'
@@ -24,6 +27,7 @@ const { values } = parseArgs({
     only: { type: 'string', default: '' },
     sizes: { type: 'string', default: '1440x900,1024x700,390x844' },
     out: { type: 'string', default: 'screens' },
+    guide: { type: 'boolean', default: false },
   },
 })
 const sizes = values.sizes.split(',').map((size) => {
@@ -31,15 +35,21 @@ const sizes = values.sizes.split(',').map((size) => {
   if (!width) throw new Error(`--sizes takes sizes such as 1280x800, not “${size}”.`)
   return { width: Number(width), height: Number(height) }
 })
-const out = resolve(values.out)
+const out = values.guide ? join(import.meta.dirname, '../../resources/pictures') : resolve(values.out)
 await mkdir(out, { recursive: true })
-const chosen = scenes.filter((scene) => new RegExp(values.only).test(scene.name))
+const all: (Scene & { file?: string })[] = values.guide
+  ? Object.entries(guidePictures).map(([file, name]) => ({
+      ...(scenes.find((one) => one.name === name) ?? assert.fail(name)),
+      file,
+    }))
+  : [...scenes]
+const chosen = all.filter(({ name, file = name }) => new RegExp(values.only).test(file))
 await using stages = await openStages()
 let failed = 0
 for (const scene of chosen) {
   const stage = await stages.get(scene.node)
   try {
-    await play(scene, stage)
+    await play(scene, stage, scene.file)
   } catch (error) {
     failed++
     console.error(`${scene.name}: ${error instanceof Error ? error.message : String(error)}`)
@@ -48,7 +58,8 @@ for (const scene of chosen) {
 console.error(`${chosen.length - failed} of ${chosen.length} scenes in ${out}`)
 process.exitCode = failed > 0 ? 1 : 0
 
-async function play(scene: Scene, stage: Stage): Promise<void> {
+/** `file` names the one picture that the guide needs. */
+async function play(scene: Scene, stage: Stage, file: string | undefined): Promise<void> {
   const page = await open(scene, stage)
   await withoutStoredPositions(page)
   const wrong: string[] = []
@@ -57,15 +68,15 @@ async function play(scene: Scene, stage: Stage): Promise<void> {
     if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) wrong.push(message.text())
   })
   const devtools = await page.context().newCDPSession(page)
-  for (const size of sizes) {
+  for (const size of file ? [{ width: file.startsWith('phone') ? phone : 1280, height: 800 }] : sizes) {
     await page.setViewportSize(size)
     await devtools.send('Emulation.setTouchEmulationEnabled', { enabled: size.width === phone })
     await scene.play(page, stage)
     // Devices that came for another scene are news on every page, also behind a window that lets nobody press there.
     const news = page.locator('#main > [role="status"] button')
     if (scene.name !== 'device-news' && (await news.isVisible())) await news.dispatchEvent('click')
-    await take(page, `${scene.name}-${size.width}`)
-    const height = scene.whole ? await below(page) : 0
+    await (file ? shoot(page, file, 'light') : take(page, `${scene.name}-${size.width}`))
+    const height = scene.whole && !file ? await below(page) : 0
     if (height > 0) {
       await page.setViewportSize({ ...size, height: Math.min(size.height + height, tallest) })
       await take(page, `${scene.name}-whole-${size.width}`)
@@ -77,11 +88,13 @@ async function play(scene: Scene, stage: Stage): Promise<void> {
 }
 
 async function take(page: Page, name: string): Promise<void> {
-  for (const colorScheme of themes) {
-    await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
-    await page.waitForTimeout(300) // what a phone would have painted by now, on a busy machine too
-    await page.screenshot({ path: join(out, `${name}-${colorScheme}.png`) })
-  }
+  for (const theme of themes) await shoot(page, `${name}-${theme}`, theme)
+}
+
+async function shoot(page: Page, file: string, colorScheme: (typeof themes)[number]): Promise<void> {
+  await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
+  await page.waitForTimeout(300) // what a phone would have painted by now, on a busy machine too
+  await page.screenshot({ path: join(out, `${file}.png`) })
 }
 
 /** How much there is below the edge, in pixels. */

@@ -1,4 +1,4 @@
-/** What this computer knows about its exchange with each other one. Losing it only causes things to be sent again. */
+/** The state of this computer's exchange with each other computer. Losing it only causes changes to be sent again. */
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'

@@ -53,7 +53,7 @@ export function unclearReason(choices: readonly SpeakerChoice[]): ImportReason {
     : importReason('speakers-none')
 }
 
-/** What the Copy button of an AI app gives. The role changes after the ids are made, so that a stored copy is repaired in place. */
+/** One answer, as the Copy button of an AI app gives it. The role changes after the ids are made, so that a stored copy is repaired in place. */
 function markAsAnswer(conversation: Conversation, text: string): void {
   for (const message of conversation.messages) message.role = 'assistant'
   const plain = text.trimStart().slice(0, 2000).replace(emphasis, '$2')

@@ -30,7 +30,7 @@ export const hasTellingCapital = (text: string, start: number): boolean =>
   isInSentence(text, start) && /^\p{Lu}\p{Ll}/u.test(text.slice(start, start + 2))
 
 const firstWord = /[\p{L}\p{M}]+/uy
-/** What follows an opening word such as “Luego”, or an item with its number. A name's apposition ends with a second comma. */
+/** The text after an opening word such as “Luego”, or an item with its number. A name's apposition ends with a second comma. */
 const precedesNoSign = followedBy(String.raw`, (?!\S+ \S+(?: \S+)?,)| \(\d`)
 
 /** “Mia” is a name, except in “Mia sorella”. */
