@@ -17,7 +17,7 @@ let post: string
 setUpWith('chromium', async (cleanup) => {
   const machine = cleanup.use(await newMachine())
   const path = join(machine.folder, 'tides.md')
-  await writeFile(path, '## User\n\nWhen is high tide?\n\n## Assistant\n\nTwice a day.\n\n- At dawn\n- At **dusk**\n')
+  await writeFile(path, '## User\n\nWhen is high tide?\n\n## Assistant\n\nTwice a day.\n\n- At dawn\n- At **dusk**\n\nIt is \\(x\\) metres.\n')
   const { link } = await machine.serve()
   await machine.done(['import', path])
   await machine.done(['profile', 'set', '--handle', 'ada'])
@@ -141,6 +141,15 @@ it('offers Reply, Highlight and Copy for a tapped item of a list', async () => {
   await page.locator('textarea:focus').fill('Which day?')
   await tap('Send')
   await page.locator('[data-noted]', { hasText: 'At dusk' }).getByText('Which day?').waitFor()
+})
+
+it('quotes a formula once in the menu of its paragraph', async () => {
+  await open(`/post/${post}`)
+  const paragraph = page.getByRole('feed').locator('p:has(.katex)')
+  await paragraph.tap({ position: { x: 4, y: 8 } })
+  expect(await page.getByRole('menu').locator('p').textContent()).toBe('It is x metres.')
+  await layers().toBe(1)
+  await page.goBack()
 })
 
 it('adds a copied answer with the Paste button', async () => {

@@ -12,20 +12,21 @@ export const guideScenes: readonly Scene[] = [
   }),
   acted('guide-document', 'social', '/feed', async (page) => {
     await follow(page, 'Tomatoes on the balcony')
-    await page.getByRole('img', { name: 'Diagram' }).waitFor()
     await page.getByRole('button', { name: 'Three plants are enough for salads' }).click()
     await page.getByRole('cell', { name: 'Bush cherry' }).waitFor()
     await page.waitForTimeout(1000)
+    if (page.viewportSize()?.width !== 390) return
     // A phone shows the replies below the document, where the diagram follows.
     await page.locator('[data-noted]').evaluate((replies) => {
-      if (innerWidth > 600) return
       replies.scrollIntoView({ block: 'start' })
       replies.closest('[role="group"]')?.scrollBy(0, -16)
     })
-    await page.waitForTimeout(1000)
+    await page.getByRole('img', { name: 'Diagram' }).waitFor()
   }),
-  talk('guide-passage', 'social', 'How long until savings double?', async (page) => {
-    const box = await page.locator('article[data-role="assistant"] [data-unit] p').first().boundingBox()
+  talk('guide-passage', 'social', 'Why does my loop skip items?', async (page) => {
+    const paragraph = page.locator('article[data-role="assistant"] [data-unit] p:visible').first()
+    await paragraph.scrollIntoViewIfNeeded()
+    const box = await paragraph.boundingBox()
     const devtools = await page.context().newCDPSession(page)
     await devtools.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: 40, y: (box?.y ?? 0) + 10 }] })
     await devtools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })

@@ -33,12 +33,19 @@ const textKinds: readonly Unit['kind'][] = ['prose', 'heading', 'list', 'quote',
 const interactive = 'a, button, summary, img, input, textarea, label, [role="button"], [contenteditable]'
 const START_LENGTH = 300
 
+/** A typeset formula holds its text three times. This keeps its source. */
+function shownText(content: Element): string {
+  const copy = content.cloneNode(true) as Element
+  for (const formula of copy.querySelectorAll('.katex')) formula.replaceWith(formula.querySelector('annotation')?.textContent ?? '')
+  return copy.textContent
+}
+
 function tapOf({ target, clientX: x, clientY: y }: MouseEvent): Tap | undefined {
   if (!(target instanceof Element) || target.closest(interactive)) return undefined
   const content = target.closest('article[data-index] [data-unit]')
   if (!content) return undefined
   const item = target.closest('[data-unit] li')?.textContent.trim()
-  return { index: Number(content.closest('article')?.dataset['index']), item, shown: content.textContent, x, y }
+  return { index: Number(content.closest('article')?.dataset['index']), item, shown: shownText(content), x, y }
 }
 
 export function ParagraphMenu(props: {
