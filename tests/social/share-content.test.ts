@@ -167,6 +167,28 @@ it('does not reveal an omitted question through the share’s title when the tit
   await ada.call('conversations.delete', { conversation: id })
 })
 
+it.each([
+  ['Her number is +1 415 555 0134. What should I write?', 'Her number is…', {}],
+  ['Her card is 4539 1488 0343 6467. What should I write?', 'Her card is…', {}],
+  ['It was for Blue Heron Cottage Lodge. What should I write?', 'It was for…', { redact: ['Blue Heron Cottage Lodge'] }],
+  ['It was for a small flat by the sea. What should I write?', 'It was for a small…', {}],
+])('ends a shortened title before a hidden detail that its cut would split: %s', async (rest, end, source) => {
+  const start = 'My old landlord still will not return any of my deposit.'
+  const { id } = await ada.call('library.capture', { text: `${start} ${rest}` })
+  const { content } = await ada.call('shares.preview', { items: [id], ...source })
+  expect(content.title).toBe(`${start} ${end}`)
+  await ada.call('conversations.delete', { conversation: id })
+})
+
+it('ends the marked title of a preview where the shared title ends', async () => {
+  const text = 'My landlord Margaret Okafor will not return my deposit. Her number is +1 415 555 0134. What should I write?'
+  const { id } = await ada.call('library.capture', { text })
+  const { content, marked } = await ada.call('shares.preview', { items: [id], hidePersonal: true })
+  expect(content.title).toBe('My landlord [redacted name 1] will not return my deposit. Her number is…')
+  expect(marked?.find(({ place }) => place === 'title')?.text).toMatch(/Okafor.*Her number is…$/)
+  await ada.call('conversations.delete', { conversation: id })
+})
+
 it('prints speakers, model names, artifact titles and attachment text in the CLI’s preview of a share', async () => {
   const printed = previewLines(await ada.call('shares.preview', { items, include: ['hidden'] })).join('\n')
   for (const part of ['## user', '## assistant (ft:gpt-4o:[redacted model])', 'Leaflet', 'Bed 1: leeks'])

@@ -11,6 +11,7 @@ import { bareSecrets, type Field, isJson, prepareFile, stripEmbeddedImages } fro
 import { compiled } from '../../../util/compiled.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
 import { conversationOf, type Unit } from './select.ts'
+import { withoutHiddenEnd } from './title-end.ts'
 
 export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files' | 'marked' | 'unitIds'>, Finds {
   /** One for each of `content.attachments`. */
@@ -199,7 +200,14 @@ async function assemble(
     source,
     bareSecrets(units),
   )
-  for (const [index, { write }] of fields.entries()) write(texts[index] ?? '')
+  const checked = fields.map(({ field }, index) => ({ text: field.text, redacted: texts[index] ?? '' }))
+  const shortened = draft.title && checked[0] && withoutHiddenEnd(checked[0], checked.slice(1))
+  if (shortened) {
+    checked[0] = shortened
+    marks[0] = marks[0]?.filter(({ end }) => end < shortened.text.length) ?? []
+  }
+  for (const [index, { write }] of fields.entries()) write(checked[index]?.redacted ?? '')
+  draft.title ||= undefined
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
     attachment.size = bytes.length
@@ -209,8 +217,8 @@ async function assemble(
   const parsed = compiled(postContent).safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = digestOf(json, bodies)
-  const marked = fields.flatMap(({ field: { text, isCopy }, place }, index) =>
-    marks[index]?.length && !isCopy ? { place, text, marks: marks[index] } : [],
+  const marked = fields.flatMap(({ field: { isCopy }, place }, index) =>
+    marks[index]?.length && !isCopy ? { place, text: checked[index]?.text ?? '', marks: marks[index] } : [],
   )
   return { content: parsed.data, digest, ...finds, marked, unitIds, files, bodies }
 }
