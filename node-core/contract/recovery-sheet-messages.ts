@@ -11,7 +11,7 @@ export const sheetMessages = {
     steps: `To restore on a new computer:
 
    1. Install VIVIM, and connect the disk or cloud folder with the backups.
-   2. In the app, choose “Restore an existing account”. Or run:
+   2. In the app, choose “I already use VIVIM”, then “Restore an existing account”. Or run:
 ${command}
    3. Enter the 24 words.
 

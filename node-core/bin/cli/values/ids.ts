@@ -9,7 +9,11 @@ const parse = <T>(type: z.ZodType<T>, text: string, what: string): T => {
   return parsed.data
 }
 export const parseConversation = (text: string) =>
-  parse(conversationId, text, 'the id of a conversation; “vivim list” shows them')
+  parse(
+    conversationId,
+    text,
+    'the id of a conversation; “vivim list” shows them, and a passage’s id has one before its first hyphen',
+  )
 export const parseMessage = (text: string) => parse(messageId, text, 'the id of a message; “vivim show” shows them')
 export const parseImport = (text: string) => parse(importId, text, 'the id of an import; “vivim imports” lists them')
 export const parseNote = (text: string) => parse(noteId, text, 'the id of a note; “vivim note list” shows them')

@@ -101,7 +101,7 @@ const sheet = command({
   words: 'FILE',
   least: 1,
   examples: [['account sheet ~/sheet.txt', 'then print it, or move it off this computer']],
-  more: 'This confirms the phrase, so the node deletes its own copy.',
+  more: 'It works only in a terminal. It confirms the phrase, so the node deletes its own copy.',
   async run({ words: [file = ''], context }) {
     // An agent that follows the advice of “vivim status” would leave the only copy where the user never sees it.
     if (!context.terminal.interactive || context.terminal.json)

@@ -171,7 +171,7 @@ const setRule = command({
   most: 2,
   options: { circle: { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'links the project to this circle' } },
   examples: [
-    ['project rule diary private', 'hides it from assistants and tokens, and stops sharing'],
+    ['project rule diary private', 'hides it from assistants and tokens, and refuses new shares'],
     ['project rule Shop offer --circle Team', 'lists its quiet sessions for you to share'],
   ],
   async run({ values, words: [wanted = '', given], context }) {
@@ -195,7 +195,7 @@ const setPrivate = command({
   least: 1,
   most: MAX_CONVERSATIONS,
   options: { lift: { type: 'boolean', summary: 'lifts Private instead, after a question in a terminal' } },
-  examples: [['project private ID', 'hides it from assistants and tokens, and stops sharing']],
+  examples: [['project private ID', 'hides it from assistants and tokens, and refuses new shares']],
   async run({ values: { lift }, words, context }) {
     const input = { conversations: words.map(parseConversation), private: !lift }
     await using node = await context.connect()

@@ -313,6 +313,7 @@ export const shareCommands: readonly Command[] = [
         },
         pageLines('Nothing shared yet.', (share: Followed) => [
           ...followedLines(share),
+          ...(share.state === 'active' && share.policy.expires ? [`  Expires ${formatDateTime(share.policy.expires)}.`] : []),
           ...(share.reachable === false ? ['  Others cannot open it on the web.'] : []),
           ...(share.linkLostAt ? [`  Links sent before ${formatDateTime(share.linkLostAt)} no longer open.`] : []),
           ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),
