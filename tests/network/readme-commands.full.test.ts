@@ -59,7 +59,7 @@ it('delivers the share of the README’s commands on visit 4, and the reply on v
   }
   const [ada, bo] = [await user(), await user()]
   const exported = conversation([raw('answer', { content_type: 'text', parts: [TEXT] })])
-  await mkdir(join(ada.home, 'Downloads'))
+  for (const folder of ['Downloads', 'Dropbox']) await mkdir(join(ada.home, folder))
   await writeFile(join(ada.home, 'Downloads/export.zip'), await zipOf({ 'conversations.json': [exported] }))
 
   const [serve, ...commands] = await readmeCommands()
