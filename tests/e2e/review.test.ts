@@ -156,6 +156,7 @@ it('opens on the reply to a conversation that was attached to a new post, and sh
   expect(await axeFindings(page, ['light'])).toEqual([])
   await page.keyboard.press('j')
   await page.keyboard.press('Enter')
+  await page.getByRole('button', { name: 'Mute thread' }).waitFor()
   await page.getByRole('article').last().getByRole('button', { name: 'Like' }).click()
   await expect.poll(async () => (await bo.call('feed.thread', { id: post })).replies[0]?.likes).toBe(1)
   await press(page, 'Mute thread')

@@ -68,6 +68,8 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await press(page, 'Send')
   await page.getByText('Waiting for your computer').waitFor()
   expect(await axeFindings(page)).toEqual([])
+  // A post hides the tabs.
+  await go(page, 'Back')
   await go(page, 'Messages')
   await go(page, 'Coming on Sunday?')
   await page.getByRole('textbox').fill('I am')
