@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest'
 import { fill, hides, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
-import { socialNode } from '../kit/nodes/social-node.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, publish } from '../kit/social/feed.ts'
 
 const ada = await socialNode({ handle: 'ada' })
@@ -120,4 +120,17 @@ it('puts no post that came during a visit to the feed under “Earlier”', asyn
   await shows(/Medlar.*Quince.*Earlier/)
   await publish(ada, 'Damson', { circles: [circle] })
   await shows(/Damson.*Medlar.*Quince.*Earlier/)
+})
+
+it('puts a post with a new reply above the posts that the user wrote before that reply', async () => {
+  const policy = { circles: [await circleOf(ada, 'Cellar', [bo])] }
+  await openApp(ada, '/people')
+  await ada.call('feed.mark-seen', {})
+  const { id } = await ada.call('shares.create', { comment: 'Rowan', policy })
+  await publish(ada, 'Sloe', policy)
+  await settled(ada, bo)
+  await bo.call('feed.reply', { id, text: 'Is it ripe?' })
+  await settled(ada, bo)
+  history.pushState({ page: 'third visit' }, '', '/feed')
+  await shows(/Rowan.*Is it ripe.*Sloe/)
 })

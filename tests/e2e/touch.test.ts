@@ -17,7 +17,10 @@ let post: string
 setUpWith('chromium', async (cleanup) => {
   const machine = cleanup.use(await newMachine())
   const path = join(machine.folder, 'tides.md')
-  await writeFile(path, '## User\n\nWhen is high tide?\n\n## Assistant\n\nTwice a day.\n\n- At dawn\n- At **dusk**\n\nIt is \\(x\\) metres.\n')
+  await writeFile(
+    path,
+    '## User\n\nWhen is high tide?\n\n## Assistant\n\nTwice a day.\n\n- At dawn\n- At **dusk**\n\nIt is \\(x\\) metres.\n',
+  )
   const { link } = await machine.serve()
   await machine.done(['import', path])
   await machine.done(['profile', 'set', '--handle', 'ada'])

@@ -61,7 +61,8 @@ export function Posts({ filter: given, empty, news: allNews, oldestUnread, isFil
   const { data: head } = useFeedPage(filter, visit.id, pages[0])
   const listed = (!tag && allNews?.posts) || []
   const joined = head?.items.filter((post) => allNews?.isNew(post) && !listed.some(({ id }) => id === post.id)) ?? []
-  const isOlder = ({ own, published }: FeedItem): boolean => own && listed.some((one) => one.published > published)
+  const isOlder = ({ own, published }: FeedItem): boolean =>
+    own && listed.some((one) => Math.max(one.published, one.lastReply?.published ?? 0) > published)
   const news = listed.length > 0 ? [...joined.filter((post) => !isOlder(post)), ...listed, ...joined.filter(isOlder)] : []
   const isNews = ({ id }: FeedItem): boolean => news.some((one) => one.id === id)
   const list = useRef<HTMLDivElement>(null)

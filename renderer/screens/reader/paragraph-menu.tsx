@@ -36,7 +36,8 @@ const START_LENGTH = 300
 /** A typeset formula holds its text three times. This keeps its source. */
 function shownText(content: Element): string {
   const copy = content.cloneNode(true) as Element
-  for (const formula of copy.querySelectorAll('.katex')) formula.replaceWith(formula.querySelector('annotation')?.textContent ?? '')
+  for (const formula of copy.querySelectorAll('.katex'))
+    formula.replaceWith(formula.querySelector('annotation')?.textContent ?? '')
   return copy.textContent
 }
 
