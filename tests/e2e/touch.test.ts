@@ -134,6 +134,8 @@ it('offers Reply, Highlight and Copy for a tapped item of a list', async () => {
   expect(await axeFindings(page, ['light'])).toEqual([])
   await tap('Copy', 'menuitem')
   await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toBe('At **dusk**')
+  // Toasts stay clear of the reply field.
+  await bottomOf(page.locator('[class*="toasts"]')).toBeLessThan(size.height / 2)
   await item.tap()
   await tap('Highlight', 'menuitem')
   await page.getByRole('dialog').getByText('dusk').first().waitFor()

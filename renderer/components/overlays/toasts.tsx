@@ -28,7 +28,7 @@ export function ToastProvider({ children }: { children: ReactNode }) {
   const show = useCallback((toast: Toast) => {
     last.current += 1
     const id = last.current
-    setShown((others) => [...others.slice(-2), { ...toast, id }])
+    setShown((others) => [...others.filter(({ words }) => words !== toast.words).slice(-2), { ...toast, id }])
   }, [])
   const close = useCallback((id: number) => setShown((all) => all.filter((toast) => toast.id !== id)), [])
   return (
