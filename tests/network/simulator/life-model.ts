@@ -1,5 +1,6 @@
 /** What people do in one account's life, and what must therefore hold. `life-rules.ts` checks it. */
 import assert from 'node:assert/strict'
+import { ignoreErrors } from '../../../node-core/contract/errors.ts'
 import { allowRefusal, type chanceOf } from './chance.ts'
 import type { ComputerWorld } from './computer-world.ts'
 import { GONE, type PreparedLife, QUESTION, REGRET, SECRET } from './life-world.ts'
@@ -89,7 +90,7 @@ export class Life {
     const { ids, cy } = this
     const { call } = machine
     this.steps.push(`${machine.name} closes ${one}`)
-    await {
+    const closing = {
       member: () => call('circles.remove', { circle: ids.circle, who: cy.did }),
       group: () => call('chats.remove', { chat: ids.chats.own, who: cy.did }),
       circle: () => call('circles.delete', { circle: ids.oldCircle }),
@@ -99,6 +100,9 @@ export class Life {
       followers: () => call('profile.set', { approveFollowers: true }),
       block: () => call('people.block', { who: cy.did }),
     }[one]()
+    // After a roll-back, a group's owner cannot change its list until the members have confirmed it. Ada is told so.
+    const mayBeRefused = one === 'group' && this.alarms.has('rolled-back')
+    if (!(await closing.then(() => true, mayBeRefused ? ignoreErrors('members-awaited') : undefined))) return
     this.closed.add(one)
     this.known.set(machine, new Set(this.known.get(machine)).add(one))
   }
