@@ -123,7 +123,7 @@ it('puts no post that came during a visit to the feed under “Earlier”', asyn
 })
 
 it('puts a post with a new reply above the posts that the user wrote before that reply', async () => {
-  const policy = { circles: [await circleOf(ada, 'Orchard', [bo])] }
+  const policy = { circles: [await circleOf(ada, 'Hedgerow', [bo])] }
   await openApp(ada, '/people')
   await ada.call('feed.mark-seen', {})
   const { id } = await ada.call('shares.create', { comment: 'Rowan', policy })
