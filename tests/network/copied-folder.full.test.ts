@@ -1,6 +1,6 @@
 /** Bo has one computer, whose data folder is rolled back or copied, or whose clock jumps. Everything travels by mail, and time is simulated. */
 
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { soak } from '../kit/soak.ts'
 import { DAY, HOUR } from './simulator/chance.ts'
 import { type PreparedComputers, prepareComputers, startComputerWorld, textsOn } from './simulator/computer-world.ts'
@@ -182,6 +182,26 @@ it.each(['original', 'copy'])('pairs two running copies by mail with a link from
   await say(cy, bo, 'two')
   await settle()
   for (const one of [bo, twin]) expect([await textsOn(one), await noticesOn(one)]).toEqual([['one', 'two'], ['rolled-back']])
+})
+
+it('agrees on new chat keys after the owner has made two different commits for one epoch, as two copies can', async () => {
+  const { bo, cy, start, wait, settle, say } = setUp()
+  const [owner, member] = bo.did < cy.did ? [bo, cy] : [cy, bo]
+  await start(bo, cy)
+  await say(owner, member, 'one')
+  await settle()
+  const { reader, writer } = owner.node?.context ?? assert.fail()
+  const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>('SELECT name, sealed FROM mls_session')
+  // Whoever writes with keys that are over a week old causes a commit.
+  await wait(8 * DAY)
+  await say(member, owner, 'two')
+  await settle()
+  const sql = 'UPDATE mls_session SET sealed = ? WHERE name = ?'
+  await writer.execute(rows.map(({ name, sealed }) => ({ sql, parameters: [sealed, name] })))
+  await say(owner, member, 'three')
+  await say(member, owner, 'four')
+  for (const _ of [1, 2, 3]) await wait(HOUR).then(settle)
+  for (const one of [owner, member]) expect(await textsOn(one)).toEqual(['four', 'one', 'three', 'two'])
 })
 
 describe('a start with the clock a year ahead', () => {

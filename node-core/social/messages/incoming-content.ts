@@ -10,7 +10,7 @@ import { applyChange, fromContent } from './changes.ts'
 import { departureOf, isLive, memberOf, orderOf, type StoredChat, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { FUTURE_MS, fitsRequest, type History } from './history.ts'
-import { miss, NO_TIME, positionOf } from './missed.ts'
+import { miss, NO_TIME, noteUnreadable, positionOf } from './missed.ts'
 import { highestIn, includes } from './numbers.ts'
 import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
@@ -147,6 +147,7 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, pa
       }
       if (await isKnown(turn, from, body)) return
       askAgain(turn, received)
+      if (order === 0) noteUnreadable(turn, body.id)
       await passed.pass(turn, received)
       if (chat.owner === account) await noteAhead(turn, from, body.at)
       // A numbered message may only have been overtaken by too many others, and its next copy will be readable.

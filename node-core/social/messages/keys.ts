@@ -8,7 +8,7 @@ import { givenNames } from '../people/index.ts'
 import { isGroup, memberOf, othersIn, rosterOf } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
-import { miss, positionOf } from './missed.ts'
+import { hasOtherKeys, miss, positionOf } from './missed.ts'
 import { MAX_ORDER } from './roster.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { compare, joinMessage, rosterStatement, type Update, updateMessage } from './wire.ts'
@@ -122,7 +122,8 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
     )
     const staying = others.filter((who) => before.members.includes(who) && !remove.includes(who) && who !== joining?.who)
     const announce = holder?.revision !== chat.revision
-    const refresh = sending && before.keyed < clock.now() - KEY_AGE_MS
+    // A member with other keys cannot apply the commit, and asks for new ones.
+    const refresh = (sending && before.keyed < clock.now() - KEY_AGE_MS) || (hasOtherKeys(turn) && isOld(before.keyed))
     if (joining || remove.length > 0 || refresh) {
       const { group, commit, welcome } = await (await loadMls()).commit(turn.authority, before, {
         remove,
@@ -175,7 +176,8 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
     // A commit or welcome that never came shows as messages from a later epoch.
     const stuck = ahead.some(({ noticed }) => isOld(noticed) && (noticed > (asked?.time ?? 0) || (asked?.time ?? 0) > now))
     const needed = !group || (sending && group.keyed < now - KEY_AGE_MS)
-    if (stuck || (needed && (!asked || (sending && isOld(asked.time))))) await ask(turn)
+    const differs = hasOtherKeys(turn) && isOld(asked?.time ?? group?.keyed ?? 0)
+    if (stuck || differs || (needed && (!asked || (sending && isOld(asked.time))))) await ask(turn)
   }
 
   return { ask, invite, lead, follow, catchUp, mayHaveLost, overtake }

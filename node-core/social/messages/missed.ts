@@ -29,3 +29,18 @@ export function miss(turn: Turn, from: Did, now: number, added: Partial<Omit<Mis
   }
   return missed[from]
 }
+
+/** Notes a message of this node's own epoch that it cannot decrypt. */
+export function noteUnreadable(turn: Turn, id: string): void {
+  const { unreadable } = turn.session
+  const at = positionOf(turn)
+  const { ids = [], isRepeated = false } = unreadable && compare(unreadable.at, at) === 0 ? unreadable : {}
+  turn.session.unreadable = { at, ids: [...new Set([...ids, id])].slice(0, MAX_IDS), isRepeated: isRepeated || ids.includes(id) }
+  turn.changed = true
+}
+
+/** Whether a member seems to have other keys for this epoch. That happens when two copies of the owner's data folder both commit. */
+export function hasOtherKeys(turn: Turn): boolean {
+  const { unreadable } = turn.session
+  return unreadable?.isRepeated === true && compare(unreadable.at, positionOf(turn)) === 0
+}

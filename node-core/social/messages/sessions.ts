@@ -55,6 +55,8 @@ export interface Session {
   missed: Record<Did, Missed>
   /** The members for whose later era the owner has started a new one. */
   overtaken?: Did[]
+  /** The messages of the epoch `at` that could not be decrypted, and whether a second copy of one failed too. */
+  unreadable?: { at: Position; ids: string[]; isRepeated: boolean }
   /** Members who can decrypt only from this position on. */
   waits: Record<Did, Position>
   /** Members who asked by mail while their keys differed from these. What they lack goes to their prekeys. */
