@@ -10,7 +10,7 @@ import { circleWindow, until } from './kit/circle-window.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 import { cpuMs } from './kit/real-cost/nodes.ts'
-import { quiet } from './kit/stored.ts'
+import { afterIdleWork, quiet } from './kit/stored.ts'
 
 const { size, seed, rounds, scaled, textOf } = readOptions({ size: 100, seed: 1, rounds: 3 }, [], ['export'])
 const MOST_BYTES = 6000
@@ -129,6 +129,8 @@ async function open(path: string, ready: Locator): Promise<void> {
 }
 
 await page.goto(`${reader.origin}/help`)
+// The node scans the circle's posts for credentials once, with or without a window. That is no cost of a change.
+await afterIdleWork(reader)
 await open('/feed', card(own))
 await measure('feed: a like of your post', 3, liking(own, card(own)))
 const depth = Math.floor(size * 0.6)
