@@ -6,7 +6,7 @@ import { playDesktopApp } from '../kit/dom/desktop.ts'
 import { soon } from '../kit/mail/nodes.ts'
 import { relayEvents } from '../kit/nodes/relay-events.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
-import { socialNode } from '../kit/nodes/social-node.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 /** The desktop has the root key. The two do not sync. */
 async function twoComputers() {
@@ -14,6 +14,15 @@ async function twoComputers() {
   const laptop = forTest(await socialNode({ prepare: pairedWith(desktop, { name: 'laptop', kind: 'desktop' }) }))
   for (const { id } of (await laptop.call('nodes.list', {})).items) await laptop.call('nodes.remove', { node: id })
   return { desktop, laptop }
+}
+
+async function openDevicesInDesktopApp(node: SocialNode) {
+  const { bridge } = playDesktopApp({})
+  const call = async (name: string, input: { phrase: string }) =>
+    name === 'phrase.keep-root'
+      ? { value: void (await node.call('account.set-root', { cold: false, ...input })) }
+      : bridge.call(name, input)
+  await openApp(node, '/settings/devices', { bridge: { ...bridge, call } })
 }
 
 it('keeps the changes before the first one that the user unticks', async () => {
@@ -55,12 +64,7 @@ it('shows a browser the command that revokes the first computer', async () => {
 
 it('asks for the recovery phrase in the desktop app, and then revokes the first computer', async () => {
   const { desktop, laptop } = await twoComputers()
-  const { bridge } = playDesktopApp({})
-  const call = async (name: string, input: { phrase: string }) =>
-    name === 'phrase.keep-root'
-      ? { value: void (await laptop.call('account.set-root', { cold: false, ...input })) }
-      : bridge.call(name, input)
-  await openApp(laptop, '/settings/devices', { bridge: { ...bridge, call } })
+  await openDevicesInDesktopApp(laptop)
   await press(/^Revoke.*test node/)
   await press('Revoke', await screen.findByRole('alertdialog'))
   await fill(screen.findByRole('textbox', { name: 'Your recovery phrase' }), (await desktop.call('account.phrase', {})).phrase)
@@ -68,5 +72,22 @@ it('asks for the recovery phrase in the desktop app, and then revokes the first 
   await shows(/none of its changes wait/)
   expect((await laptop.call('devices.list', {})).items).toContainEqual(
     expect.objectContaining({ name: 'test node', state: 'revoked' }),
+  )
+})
+
+it('asks for the recovery phrase before it authorizes a computer that a revoked one added', async () => {
+  const { desktop, laptop } = await twoComputers()
+  const third = forTest(await socialNode({ prepare: pairedWith(desktop, { name: 'third', kind: 'desktop' }) }))
+  for (const { id } of (await third.call('nodes.list', {})).items) await third.call('nodes.remove', { node: id })
+  const { phrase } = await desktop.call('account.phrase', {})
+  await laptop.call('account.revoke-device', { device: (await desktop.call('account.get', {})).device.did, phrase })
+  await relayEvents(third, laptop)
+
+  await openDevicesInDesktopApp(laptop)
+  await press(/^Authorize.*third/)
+  await fill(screen.findByRole('textbox', { name: 'Your recovery phrase' }), phrase)
+  await press('Authorize', screen.getByRole('dialog'))
+  await soon(async () => (await laptop.call('devices.list', {})).items).toContainEqual(
+    expect.objectContaining({ name: 'third', state: 'active' }),
   )
 })
