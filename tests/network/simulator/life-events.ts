@@ -77,6 +77,7 @@ async function laptopIsRestored(life: Life): Promise<void> {
   const restored = life.world.add('restored')
   life.computers = life.computers.with(1, restored)
   await restored.restore(backup, life.phrase)
+  life.restored.add(restored)
   await restored.call('devices.revoke', { device })
   await settle(life)
   for (const machine of life.computers) await checkNow(life, machine)
@@ -96,6 +97,7 @@ async function rootKeyIsReplaced(life: Life): Promise<void> {
   const fresh = world.add('fresh')
   fresh.answersPairing = true
   await fresh.recover(phrase)
+  life.restored.add(fresh)
   await fresh.call('account.succeed', { phrase, keep: [] })
   await fresh.call('profile.set', { handle: 'ada' })
   await world.wait(11_000)
@@ -137,6 +139,7 @@ async function folderIsRolledBack(life: Life): Promise<void> {
   for (const one of closed) if (!closedBefore.has(one) && !SHARED_RESTRICTIONS.includes(one)) closed.delete(one)
   life.known.set(desktop, closedBefore)
   life.alarms.add('rolled-back')
+  life.restored.add(desktop)
 
   await world.wait(HOUR)
   await arrive(life, desktop, cy)
@@ -155,6 +158,7 @@ async function folderIsCopied(life: Life): Promise<void> {
   const twin = world.add('twin', desktop.image())
   life.known.set(twin, new Set(life.known.get(desktop)))
   for (const kind of ['rolled-back', 'copy-running']) life.alarms.add(kind)
+  for (const one of [desktop, twin]) life.restored.add(one)
   desktop.answersPairing = true
   await arrive(life, bo, desktop, twin)
   for (const _ of [1, 2, 3]) await life.say(bo).then(() => world.wait(1000))

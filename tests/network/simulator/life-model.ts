@@ -42,6 +42,8 @@ export class Life {
   readonly shareStates = new Map<string, string>()
   /** The kinds of alarm that something has justified. */
   readonly alarms = new Set<string>()
+  /** The computers that were restored, recovered or rolled back, whose groups wait until the members confirm them. */
+  readonly restored = new Set<Machine>()
   /** The restrictions that Ada has made. She never lifts one. */
   readonly closed = new Set<Restriction>()
   /** By machine, the restrictions that it has shown. */
@@ -100,8 +102,8 @@ export class Life {
       followers: () => call('profile.set', { approveFollowers: true }),
       block: () => call('people.block', { who: cy.did }),
     }[one]()
-    // After a roll-back, a group's owner cannot change its list until the members have confirmed it. Ada is told so.
-    const mayBeRefused = one === 'group' && this.alarms.has('rolled-back')
+    // After a restore, a group's owner cannot change its list until the members have confirmed it. Ada is told so.
+    const mayBeRefused = one === 'group' && this.restored.has(machine)
     if (!(await closing.then(() => true, mayBeRefused ? ignoreErrors('members-awaited') : undefined))) return
     this.closed.add(one)
     this.known.set(machine, new Set(this.known.get(machine)).add(one))
