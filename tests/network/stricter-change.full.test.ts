@@ -1,9 +1,10 @@
 /** Ada's desktop and laptop change the same thing without knowing of each other. Time is simulated. */
 
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { HOUR } from './simulator/chance.ts'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { DAY, HOUR } from './simulator/chance.ts'
 import { chatsOf, type PreparedComputers, prepareComputers, startComputerWorld, textsOn } from './simulator/computer-world.ts'
 import type { Machine } from './simulator/machine.ts'
+import { nodeOf } from './simulator/own-computers.ts'
 
 let prepared: PreparedComputers
 let chats: Awaited<ReturnType<typeof chatsOf>>
@@ -41,7 +42,7 @@ function setUp() {
     await world.start(laptop)
     await settle()
   }
-  return { desktop, laptop, bo, cy, settle, concurrently }
+  return { world, desktop, laptop, bo, cy, settle, concurrently }
 }
 const membersOn = async ({ call }: Machine) =>
   Object.fromEntries((await call('circles.get', { circle })).members.map(({ person, role }) => [person.id, role]))
@@ -147,4 +148,54 @@ it('keeps a follower removed although the other computer accepted their follow a
   )
   for (const { call } of [desktop, laptop]) expect((await call('profile.get', {})).profile).toMatchObject({ followers: 1 })
   expect(await cy.call('people.get', { person: desktop.did })).toMatchObject({ following: 'none' })
+})
+
+describe('a post that two computers change while each is the home node', () => {
+  /** Ada has shared the post from her desktop. The laptop acts as the home node, and then stays offline until the desktop has acted too. */
+  async function withPost(policyFor: (bo: Machine, cy: Machine, now: number) => object) {
+    const { world, desktop, laptop, bo, cy, settle } = setUp()
+    await world.start(desktop, laptop, bo, cy)
+    const policy = policyFor(bo, cy, nodeOf(desktop).context.clock.now())
+    const { id: share } = await desktop.call('shares.create', { comment: 'First', policy })
+    await settle()
+    await world.quit(laptop)
+    world.offline.add(laptop)
+    await world.start(laptop)
+    await laptop.call('delivery.set-home', {})
+    await settle()
+    async function inOrder(...changes: (() => Promise<unknown>)[]): Promise<void> {
+      for (const change of changes) await change().then(settle)
+      world.offline.delete(laptop)
+      await laptop.stop()
+      await world.start(laptop)
+      await settle()
+    }
+    return { desktop, laptop, bo, cy, share, inOrder }
+  }
+
+  it.each(['before', 'after'])('is withdrawn from all if it was revoked %s the other computer added a reader', async (when) => {
+    const { desktop, laptop, bo, cy, share, inOrder } = await withPost((bo) => ({ people: [bo.did] }))
+    const revoke = () => laptop.call('shares.revoke', { share })
+    const widen = () => desktop.call('shares.edit', { share, policy: { people: [bo.did, cy.did] } })
+    await (when === 'before' ? inOrder(revoke, widen) : inOrder(widen, revoke))
+    for (const one of [desktop, laptop, bo, cy]) expect(await textsOn(one), one.name).toEqual([])
+  })
+
+  it('gets one computer’s new text, without the reader whom the other removed', async () => {
+    const { desktop, laptop, bo, cy, share, inOrder } = await withPost((bo, cy) => ({ people: [bo.did, cy.did] }))
+    await inOrder(
+      () => laptop.call('shares.edit', { share, policy: { people: [bo.did] } }),
+      () => desktop.call('shares.edit', { share, comment: 'Second' }),
+    )
+    expect([await textsOn(bo), await textsOn(cy)]).toEqual([['Second'], []])
+  })
+
+  it('is withdrawn if one computer revoked it before its start, and the other published it', async () => {
+    const { desktop, laptop, bo, share, inOrder } = await withPost((bo, _, now) => ({ people: [bo.did], starts: now + DAY }))
+    await inOrder(
+      () => laptop.call('shares.revoke', { share }),
+      () => desktop.call('shares.edit', { share, policy: { starts: null } }),
+    )
+    for (const one of [desktop, laptop, bo]) expect(await textsOn(one), one.name).toEqual([])
+  })
 })

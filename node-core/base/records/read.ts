@@ -105,6 +105,17 @@ export async function overruledVersions(source: RecordSource): Promise<Overruled
   return found
 }
 
+const selectConcurrent = 'SELECT name FROM record WHERE account = ? AND collection = ? GROUP BY name HAVING count(*) > 1'
+
+export async function concurrentKeys<T>(source: RecordSource, collection: Collection<T>): Promise<string[]> {
+  const keys: string[] = []
+  for (const { name } of await source.reader.all<{ name: Uint8Array }>(selectConcurrent, [source.account, collection.name])) {
+    const { entry } = await loadRecord(source, collection, name)
+    if (entry) keys.push(entry.key)
+  }
+  return keys
+}
+
 /** Decrypts a whole page. */
 export const openPage = <T>({ rows, more }: ListedPage<T>): { items: T[]; next: string | null } => ({
   items: rows.map(({ open }) => open()).filter((item) => item !== undefined),

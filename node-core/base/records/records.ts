@@ -14,7 +14,15 @@ import { subjectsOf } from '../subjects.ts'
 import { type Collection, recordId, recordName } from './collection.ts'
 import { createCommits } from './commit.ts'
 import { createMemo, type Memo } from './memo.ts'
-import { loadRecord, type Overruled, overruledVersions, type RecordReader, type RecordSource, recordReader } from './read.ts'
+import {
+  concurrentKeys,
+  loadRecord,
+  type Overruled,
+  overruledVersions,
+  type RecordReader,
+  type RecordSource,
+  recordReader,
+} from './read.ts'
 import { type Merged, partOf, replacementOf } from './versions.ts'
 
 /** `get` sees this batch's own writes; `list`, `all` and `count` see committed records only. */
@@ -50,6 +58,8 @@ export interface Records extends RecordReader, Memo {
   assertRebuilt(): Promise<void>
   /** The stored versions that lost to a deletion. */
   overruled(): Promise<Overruled[]>
+  /** The keys that several computers wrote without knowing of each other, and that none has written since. */
+  concurrent<T>(collection: Collection<T>): Promise<string[]>
   /** Remembered until the collection changes, so it is cheaper than looking up keys. */
   isEmpty<T>(collection: Collection<T>): Promise<boolean>
   /**
@@ -158,6 +168,7 @@ export function createRecords(deps: RecordsDeps): Records {
       memo.cached([], 'undecided', async () => (await deps.reader.get(selectUndecided, [deps.account])) !== undefined),
     assertRebuilt: () => assertIndexed(deps, 'reading'),
     overruled: () => overruledVersions(deps),
+    concurrent: (collection) => concurrentKeys(deps, collection),
     ...memo,
     isEmpty: (collection) =>
       memo.cached([collection], '\0empty', async () => (await committed.scan(collection, { limit: 1 })).rows.length === 0),

@@ -8,7 +8,7 @@ import { createSigner, digestOf, itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { isNewEdition, type PlannedClaim, planFanOut, type Situation, type Target } from './fan-out-plan.ts'
 import { type PostProof, postDelete } from './messages.ts'
-import { addSent, audienceOf, editionOf, saveSent, scopesOf, sentTo } from './recipients.ts'
+import { addSent, audienceOf, editionOf, liveEditionOf, saveSent, scopesOf, sentTo } from './recipients.ts'
 import { sendPost } from './send-post.ts'
 import type { Progress, Snapshot } from './store.ts'
 import { outgoingSnapshot } from './visible.ts'
@@ -27,7 +27,7 @@ export async function situationOf(deps: SharingDeps, batch: RecordBatch, access:
   const { account, share, progress: before } = access
   const isLive = stateOf(access) === 'active'
   const target: Target = {
-    edition: isLive ? editionOf(share) : '',
+    edition: liveEditionOf(access),
     isPublic: isLive && share.policy.public && share.policy.permissions.view,
     isRevoked: !share.snapshot,
     scopes: await scopesOf(deps, access, before.published ?? access.facts.now),

@@ -15,7 +15,8 @@ import type { SharingDeps } from './deps.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
 import { consentAsk, consentCancel, piecesOf } from './messages.ts'
 import { needsPackage } from './packages.ts'
-import { datedChanges, dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs } from './store.ts'
+import { liveEditionOf } from './recipients.ts'
+import { datedChanges, dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs, shares } from './store.ts'
 
 const RETRY_DELAY = 60_000
 /** How often a date that waits for another clock is looked at. */
@@ -225,12 +226,29 @@ export function createPublisher(deps: SharingDeps): Publish {
     })
   }
 
+  /** Two computers that were both the home node have each acted on their own change, but neither on the merged share. */
+  async function markMerged(account: Did): Promise<void> {
+    const records = deps.context.records(account)
+    const sentByTwo = await records.concurrent(progresses)
+    for (const id of new Set([...sentByTwo, ...(await records.concurrent(shares))])) {
+      const access = await loadAccess(deps, account, id)
+      if (!access || (!sentByTwo.includes(id) && access.progress.edition === liveEditionOf(access))) continue
+      await records.update(async (batch) => {
+        const progress = await batch.get(progresses, id)
+        if (progress) batch.put(progresses, id, progress)
+        markDue(deps, batch, id)
+      })
+    }
+  }
+
   async function publish(account: Did): Promise<number> {
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await markChangedCircles(account)
     await markUnblocked(account)
     await markMisdated(account)
     const records = deps.context.records(account)
+    // Only sync brings concurrent versions. Looking once after each sync also keeps a share that fails from being marked in a loop.
+    await records.cached([], 'merged shares', () => markMerged(account))
     for (;;) {
       const [due] = (await records.list(dueShares, { ascending: true, limit: 1 })).items
       if (!due || due.value.at > clock.now()) return due?.value.at ?? Infinity

@@ -37,6 +37,9 @@ export const sentTo = async (records: RecordReader, share: string): Promise<Map<
 export const editionOf = ({ snapshot, policy }: StoredShare, blob = snapshot?.package.blob ?? ''): string =>
   scopedId('edition', blob, JSON.stringify(canonicalPolicy(policy)))
 
+/** Empty while the share is not live. */
+export const liveEditionOf = (access: Access): string => (stateOf(access) === 'active' ? editionOf(access.share) : '')
+
 export async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
   for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
   addSent(batch, share, sent)

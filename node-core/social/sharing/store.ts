@@ -1,6 +1,6 @@
 /**
  * The records of sharing. Any device writes `shares`, the user's intent. Only the home node writes what follows from it, so
- * its bookkeeping never conflicts with an edit on another device.
+ * its bookkeeping conflicts only if two computers were the home node without knowing of each other.
  */
 
 import { z } from 'zod'
@@ -179,13 +179,30 @@ const progress = z.object({
   asked: z.array(z.object({ id: did, terms: z.string(), message: z.string() })),
 })
 export type Progress = z.output<typeof progress>
+
+const sentAs = ({ edition, scopes }: Progress): string => `${edition} ${Object.keys(scopes ?? {}).sort()}`
+
+/** If two computers sent different editions, a recipient may hold either. The result matches neither, so the share is sent again. */
+function mergeProgress(older: Progress, newer: Progress): Progress {
+  const merged = { ...newer, revision: Math.max(older.revision, newer.revision) }
+  // A computer that was handed the share back has sent nothing.
+  if (sentAs(older) === sentAs(newer) || older.returned || newer.returned) return merged
+  return {
+    ...merged,
+    edition: 'mixed',
+    isPublic: older.isPublic || newer.isPublic,
+    scopes: { ...older.scopes, ...newer.scopes },
+    messages: [...new Set([...older.messages, ...newer.messages])],
+  }
+}
+
 export const progresses = defineCollection<Progress>({
   name: 'sharing.progress',
   subject: { post: 'key' },
   schema: progress,
   sort: ({ published }) => published ?? 0,
   group: ({ isPublic, circles }) => (isPublic ? 'public' : circles.length > 0 ? 'circle' : undefined),
-  merge: lastWriter,
+  merge: mergeProgress,
 })
 
 /** One page of a share's recipients, each with the circle and permissions of their copy (`rightsOf`). */
@@ -194,7 +211,7 @@ export const sentPages = defineCollection({
   subject: { post: ({ share }) => share },
   schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),
   group: ({ share }) => share,
-  merge: lastWriter,
+  merge: (older, newer) => ({ ...newer, recipients: [...new Map([...older.recipients, ...newer.recipients])] }),
 })
 
 /** By circle id: the epoch that shares were last brought up to date with. */
