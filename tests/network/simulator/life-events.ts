@@ -43,6 +43,7 @@ async function laptopIsStolen(life: Life): Promise<void> {
     await laptop.call('shares.create', { comment, policy: { circles: [life.ids.circle] } })
   })
   await visit(life, desktop, async () => assert(await titlesForToken(desktop), 'The thief has paused the desktop again'))
+  life.mayHearFromThief = life.computers.length > 1
 }
 
 /** The laptop's last words reach only Bo, or nobody. The others must get them by catching up. */

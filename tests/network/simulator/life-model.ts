@@ -48,6 +48,8 @@ export class Life {
   readonly closed = new Set<Restriction>()
   /** By machine, the restrictions that it has shown. */
   readonly known = new Map<Machine, Set<Restriction>>()
+  /** Whether a computer that missed a revocation may still bring what a thief wrote after it. */
+  mayHearFromThief = false
   /** What Bo held when he was last on. */
   heldByBo = [QUESTION, REGRET]
   #count = 0

@@ -12,7 +12,7 @@ import { type Findings, faultsIn, findingsOn } from './life-rules.ts'
 import { arrive, becomeHome, leave, settle, visit } from './life-visits.ts'
 import { MACHINES, type PreparedLife } from './life-world.ts'
 import type { Machine } from './machine.ts'
-import { faultsLoggedBy } from './own-computers.ts'
+import { decide, faultsLoggedBy, waitingOn } from './own-computers.ts'
 import { trace } from './trace.ts'
 
 /** A life without an event has more visits instead. */
@@ -49,12 +49,22 @@ async function visitWithFaults(life: Life, mayLoseOwnMail: boolean): Promise<voi
   world.offline.clear()
 }
 
+/** Ada is asked once about a thief's later changes, and discards them. A second question stays a fault. */
+async function inspect(life: Life, machine: Machine): Promise<Findings> {
+  if (life.mayHearFromThief && life.computers.includes(machine) && (await waitingOn(machine)).length > 0) {
+    life.steps.push(`${machine.name} discards`)
+    life.mayHearFromThief = false
+    await decide(machine, 'discard')
+  }
+  return await findingsOn(life, machine)
+}
+
 /** No two nodes run together. Ada's computers come twice. */
 async function roundApart(life: Life): Promise<string[]> {
   const findings = new Map<Machine, Findings>()
   await life.world.wait(2 * DAY)
   for (const machine of [...life.computers, life.bo, life.cy, ...life.computers.toReversed()])
-    await visit(life, machine, async () => findings.set(machine, await findingsOn(life, machine)))
+    await visit(life, machine, async () => findings.set(machine, await inspect(life, machine)))
   return faultsIn(life, findings)
 }
 
@@ -65,7 +75,7 @@ async function roundTogether(life: Life): Promise<string[]> {
   await life.world.wait(60_000)
   await settle(life)
   const findings = new Map<Machine, Findings>()
-  for (const machine of everyone) findings.set(machine, await findingsOn(life, machine))
+  for (const machine of everyone) findings.set(machine, await inspect(life, machine))
   return faultsIn(life, findings)
 }
 
