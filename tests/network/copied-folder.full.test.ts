@@ -192,7 +192,7 @@ it('agrees on new chat keys after the owner has made two different commits for o
   await settle()
   const { reader, writer } = owner.node?.context ?? assert.fail()
   const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>('SELECT name, sealed FROM mls_session')
-  // Whoever writes with keys that are over a week old causes a commit.
+  // Sending a message replaces the chat keys with a commit once they are over a week old.
   await wait(8 * DAY)
   await say(member, owner, 'two')
   await settle()
