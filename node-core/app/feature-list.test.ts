@@ -28,7 +28,7 @@ it('has only existing API resources and methods in the allowlist of calls for us
 
 it('matches the SQL of the released database migrations against fixed hashes, so that none can be edited', () => {
   const digests = migrations
-    .filter(({ version }) => version <= 26)
+    .filter(({ version }) => version <= 27)
     .map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
   expect(digests).toEqual([
     '6f35de030047f60b',
@@ -42,5 +42,6 @@ it('matches the SQL of the released database migrations against fixed hashes, so
     'f56c51b65f578f1a',
     '2f27d14f2af7f018',
     '2f9ff4827a5478c2',
+    '8c293499dd65200d',
   ])
 })

@@ -77,12 +77,12 @@ describe.for(globSync('*/documents', { cwd: import.meta.dirname }))('the stores 
     expect(content.units.map(({ text }) => text).join()).toContain('nine sharp')
   })
 
-  it('names the share with text from another branch until it is revoked', async () => {
+  it('names a share with text from another branch until it is revoked', async () => {
     const named = async () =>
       (await ada.call('problems.list', { all: true })).items.filter(({ kind }) => kind === 'share-other-branch')
-    expect(await named()).toMatchObject([
-      { subject: 'Letter to the committee', action: expect.stringContaining('vivim share list') },
-    ])
+    // Only 0.7.0 shared such text.
+    const letter = { subject: 'Letter to the committee', action: expect.stringContaining('vivim share list') }
+    expect(await named()).toMatchObject(folder.startsWith('0.7.0') ? [letter] : [])
     const { post, conversation } = made.inputs.find(({ file }: { file: string }) => file.includes('other-branch'))
     await ada.call('shares.create', { items: [conversation], policy: { link: true } })
     await ada.call('shares.revoke', { share: post })

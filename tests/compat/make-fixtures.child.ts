@@ -16,6 +16,7 @@ import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { recordAgents } from './agents-scenario.ts'
 import { recordComputers } from './computers-scenario.ts'
+import { recordCopies } from './copies-scenario.ts'
 import { recordDeltaChat } from './delta-chat-scenario.ts'
 import { recordDocuments } from './documents-scenario.ts'
 import { recordMail } from './mail-scenario.ts'
@@ -161,5 +162,6 @@ await recordAgents(join(target, 'agents'), await recordingMachine(), checkout)
 await recordProjects(join(target, 'projects'), recordingMachine)
 await recordRecall(join(target, 'recall'), recordingMachine)
 await recordDocuments(join(target, 'documents'), recordingMachine)
+await recordCopies(join(target, 'copies'), recordingMachine)
 await recordServer(join(target, 'server'), recordingMachine)
 await recordDeltaChat(join(target, 'delta-chat'), await recordingMachine())

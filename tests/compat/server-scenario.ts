@@ -35,6 +35,7 @@ export async function recordServer(target: string, newMachine: (options?: { bare
   await laptop.stop()
 
   const server = cleanup.use(await trusting([relay], await newMachine()))
+  await server.done(['config', 'set', 'deviceName', 'Home server'])
   const address = `127.0.0.1:${await freePort()}`
   const { pairing, computerLink: joinLink } = await desktop.call('pairings.create', { homeServer: address })
   if (!joinLink) throw new Error('The desktop has no mailbox.')
