@@ -9,7 +9,11 @@ import type { Did } from '../contract/ids.ts'
 import { decoded, type Handlers } from '../contract/method.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { allOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
-import { reindexMigration, releasedReplayMigration } from '../library/conversations/projection/upgrade.ts'
+import {
+  omittedRecordsMigration,
+  reindexMigration,
+  releasedReplayMigration,
+} from '../library/conversations/projection/upgrade.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
 import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
@@ -55,6 +59,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       24: reindexMigration,
       26: allOutdatedMigration,
       27: reindexMigration + allOutdatedMigration,
+      28: omittedRecordsMigration,
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),

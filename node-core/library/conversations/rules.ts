@@ -6,6 +6,7 @@
 
 import type { Source } from '../../contract/content.ts'
 import type { Origins } from '../../contract/library/origins.ts'
+import { END, linkRecords, noteParents, type Parents, unlinkRecords } from './omitted-records.ts'
 import type { TreeEntry } from './store/tree-block.ts'
 
 /**
@@ -73,6 +74,7 @@ export interface ConversationState {
   entries: TreeEntry[]
   /** Blob ids by provider pointer. Grow-only: an export that lacks a file does not remove it. */
   blobs: Record<string, string>
+  parents?: Parents | undefined
   /** The next unused search document ordinal. */
   nextOrdinal: number
   /** Ordinal of the title's search document, or 0 if there is no title. */
@@ -136,6 +138,7 @@ export function mergeContribution(
   const { n, stamp } = contribution
   const placed = contribution.handedOver ? placedItself : placedCopy
   const result: MergeResult = { changed: [], dead: [], added: 0, fields: [], pointers: [] }
+  noteEnds(state, contribution, stampOf)
   for (const name of Object.keys(contribution.fields) as FieldName[]) {
     if (setField(state.registers, name, contribution.fields[name], n, stamp, stampOf)) result.fields.push(name)
   }
@@ -150,6 +153,7 @@ export function mergeContribution(
     const at = places.get(incoming.id)
     const known = at === undefined ? undefined : state.entries[at]
     if (known && at !== undefined) {
+      noteParents(state, known.id, known.parent, incoming.parent)
       const before = { ...stampOf(known.contribution), updated: known.updated }
       const later = compareStamps({ ...stamp, updated: incoming.updated }, before)
       // Two parts of one import can disagree about a message. The content hash breaks the tie.
@@ -174,6 +178,15 @@ export function mergeContribution(
   return result
 }
 
+/** Only copies of the same date show the same path. In a later one, the last answer may have been retried. */
+function noteEnds(state: ConversationState, { fields, stamp }: Contribution, stampOf: (n: number) => Stamp): void {
+  const known = state.registers.current
+  if (!known || fields.current === undefined) return
+  const later = stamp.updated - stampOf(known[1]).updated
+  if (later === 0) noteParents(state, END, known[0], fields.current)
+  else if (later > 0) delete state.parents?.[END]
+}
+
 const placedItself = (entry: IncomingEntry, contribution: number, ordinal: number): TreeEntry =>
   Object.assign(entry, { contribution, ordinal })
 
@@ -194,6 +207,7 @@ export function mergeAll(
   let added = 0
   let changes = false
   const places = positionsIn(state)
+  unlinkRecords(state)
   for (const one of contributions) {
     const result = mergeContribution(state, one, stampOf, places)
     changed.push(...result.changed)
@@ -201,6 +215,7 @@ export function mergeAll(
     added += result.added
     changes ||= result.changed.length + result.fields.length + result.pointers.length > 0
   }
+  linkRecords(state)
   const gone = new Set(dead)
   return { changed: changed.filter((entry) => !gone.has(entry.ordinal)), dead, added, changes }
 }

@@ -33,6 +33,13 @@ UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
 /** A release that adds a source repeats this in its migration. Citus needs the account in the join. */
 export const replayMigration: string = releasedReplayMigration.replace('ON k.id', 'ON k.account = e.account AND k.id')
 
+/** Merges again where a later copy of a ChatGPT conversation (source 1) may have moved its tool records to a branch. */
+export const omittedRecordsMigration: string = `
+UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
+  SELECT 1 FROM conversation c
+  WHERE c.account = projection.account AND c.source = 1 AND c.contributions > 1 AND c.branches > 0);
+`
+
 /** A later change to tokenizing uses `reindexMigration`. */
 export const libraryUpgradeMigration: string = `
 -- Conversations whose search documents were written by an older version. 0 stands for standalone notes.

@@ -13,6 +13,7 @@ import { selectEach } from '../../../util/select-each.ts'
 import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { GroupingOf } from '../facets/grouping.ts'
 import type { Spilled } from '../ingest/encode.ts'
+import type { Parents } from '../omitted-records.ts'
 import type { ScopedAccount } from '../reading/scoped.ts'
 import { findRow, headOf, rowAt, type StoredRow, sourceOf } from '../store/load.ts'
 import { conversationHash, openTree, openTreeRecords } from '../store/rows.ts'
@@ -38,6 +39,8 @@ export interface ConversationTree extends VisibleConversation {
   entries: readonly TreeEntry[]
   blobs: Readonly<Record<string, string>>
   view: View
+  /** The messages whose entry may have another parent than their stored content: see `omitted-records.ts`. */
+  parents?: Parents | undefined
 }
 
 export interface IndexedConversation extends VisibleConversation {
@@ -47,7 +50,7 @@ export interface IndexedConversation extends VisibleConversation {
 type CachedTree = Pick<IndexedConversation, 'index' | 'blobs'> & { version: number }
 
 /** The tree fields needed to load messages. */
-type MessageSource = Pick<ConversationTree, 'account' | 'row' | 'blobs'>
+type MessageSource = Pick<ConversationTree, 'account' | 'row' | 'blobs'> & Partial<Pick<ConversationTree, 'entries' | 'parents'>>
 
 export interface Library {
   readonly reader: Reader
@@ -221,6 +224,12 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
     return { ...rest, parts: placeholderParts(units) }
   }
 
+  /** An entry names its parent by a hash, so the provider's id is read from the parent's content. */
+  async function withParentOf(entry: TreeEntry, message: Message, { parents: _, ...tree }: MessageSource): Promise<Message> {
+    const [parent] = await library.messages(tree, tree.entries?.filter(({ id }) => id === entry.parent) ?? [])
+    return parent ? { ...message, parent: parent.id } : message
+  }
+
   const library: Library = {
     reader,
     keysOf,
@@ -252,8 +261,14 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
     shownOf,
     async tree(shown) {
       const { account, row, head } = shown
-      const { entries, blobs } = openTree(account.id, keysOf(account.id), row.name, await sealedTree(shown))
-      return { ...shown, entries: inOrder(entries), blobs, view: viewOf({ ...head, source: shown.source, entries, blobs }) }
+      const { entries, blobs, parents } = openTree(account.id, keysOf(account.id), row.name, await sealedTree(shown))
+      return {
+        ...shown,
+        entries: inOrder(entries),
+        blobs,
+        parents,
+        view: viewOf({ ...head, source: shown.source, entries, blobs }),
+      }
     },
     async indexed(shown) {
       const { index, blobs } = keptTree(shown) ?? (await openedTree(shown))
@@ -281,14 +296,17 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
       if (!entry || !message) throw new VivimError('not-found')
       return { entry, message }
     },
-    async messagesAt({ account, row, blobs }, entries) {
+    async messagesAt(tree, entries) {
+      const { account, row, blobs } = tree
       const opened = new Map<number, StoredMessages | undefined>()
       const messages: (Message | undefined)[] = []
-      for (const { contribution: n, index } of entries) {
+      for (const entry of entries) {
+        const { contribution: n, index } = entry
         if (!opened.has(n)) opened.set(n, await contribution(account.id, row.id, n))
         const stored = opened.get(n)?.at(index)
         const message = stored && 'spilled' in stored ? await spilledMessage(account.did, stored) : stored
-        messages.push(message && withBlobs(message, blobs))
+        const isMoved = message && tree.parents?.[entry.id] && tree.parents[entry.id]?.[0] !== entry.parent
+        messages.push(message && withBlobs(isMoved ? await withParentOf(entry, message, tree) : message, blobs))
       }
       return messages
     },

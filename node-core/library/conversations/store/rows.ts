@@ -46,7 +46,9 @@ interface StoredTree {
   models: string[]
   records: Uint8Array
   blobs: Record<string, string>
+  parents?: ConversationState['parents']
 }
+type Tree = Pick<ConversationState, 'entries' | 'blobs' | 'parents'>
 /** Opening a tree of this many encrypted bytes takes a few milliseconds. */
 const LARGE_TREE_BYTES = 256 * 1024
 
@@ -88,6 +90,7 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
     length: view.length,
     ...(view.made.length > 0 && { made: view.made }),
   }
+  const tree: StoredTree = { ...encodeTree(state.entries), blobs: state.blobs, ...(state.parents && { parents: state.parents }) }
   return {
     name,
     source: sources.indexOf(state.source),
@@ -101,7 +104,7 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
     starred: Number(view.starred),
     inferred: Number(view.inferred),
     head: keys.sealer.seal(place.head, pack(encode(head))),
-    tree: keys.sealer.seal(place.tree, pack(encode({ ...encodeTree(state.entries), blobs: state.blobs }))),
+    tree: keys.sealer.seal(place.tree, pack(encode(tree))),
   }
 }
 
@@ -110,14 +113,9 @@ export const openHead = (account: number, keys: AccountKeys, name: Uint8Array, h
   decode(unpack(keys.sealer.open(associatedData(account, name).head, head)))
 
 /** Decrypts a tree's entries and blob map. Error: `seal-broken`. */
-export function openTree(
-  account: number,
-  keys: AccountKeys,
-  name: Uint8Array,
-  tree: Uint8Array,
-): Pick<ConversationState, 'entries' | 'blobs'> {
-  const { models, records, blobs } = decode<StoredTree>(unpack(keys.sealer.open(associatedData(account, name).tree, tree)))
-  return { entries: decodeTree(models, records), blobs }
+export function openTree(account: number, keys: AccountKeys, name: Uint8Array, tree: Uint8Array): Tree {
+  const { models, records, ...rest } = decode<StoredTree>(unpack(keys.sealer.open(associatedData(account, name).tree, tree)))
+  return { entries: decodeTree(models, records), ...rest }
 }
 
 /** Decrypts a tree without decoding its entries. Other work runs between the steps for a large one. Error: `seal-broken`. */
@@ -134,7 +132,7 @@ export async function openTreeRecords(
 }
 
 /** Puts head and tree together again. */
-export function stateOf(source: number, head: Head, tree: Pick<ConversationState, 'entries' | 'blobs'>): ConversationState {
+export function stateOf(source: number, head: Head, tree: Tree): ConversationState {
   return {
     id: head.id,
     source: sources[source] ?? 'vivim',
@@ -143,6 +141,7 @@ export function stateOf(source: number, head: Head, tree: Pick<ConversationState
     edits: head.edits,
     entries: tree.entries,
     blobs: tree.blobs,
+    ...(tree.parents && { parents: tree.parents }),
     nextOrdinal: head.nextOrdinal,
     titleOrdinal: head.titleOrdinal,
   }
