@@ -1,7 +1,8 @@
-/** Shares with documents and sources, beside release 0.7.0. */
+/** Shares with documents and sources, beside releases 0.7.0 and 0.8.0. */
 import { cpSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { expect, it, vi } from 'vitest'
 import { importTurns, painting, said, upload, version, webPage } from '../kit/exports/made-chats.ts'
 import { exportOf } from '../kit/exports/share-samples.ts'
@@ -54,6 +55,37 @@ it('passes a post with its facts and its card through a member on 0.7.0', async 
   await expect.poll(() => late.call('posts.open', { post: id }), { timeout: 45_000 }).toEqual(content)
   expect(content).toMatchObject({ attachments: [{}, { origin: 'uploaded' }] })
   expect(content.units.at(-1).doubt).toBe('unmatched-edit')
+})
+
+const doubted = ['When?', [version('Sow **leeks** first.', { doubt: 'unmatched-edit' }), upload]]
+
+it.for(['0.7.0', '0.8.0'] as const)('opens an invite file with facts on %s, which knows the author', async (release, context) => {
+  await requires(context, 'release')
+  await using old = await userOn(await releasedMachine({}, releases[release]), 'old')
+  await using author = await socialNode({ handle: 'author' })
+  await old.call('invites.accept', { text: (await author.call('invites.create', {})).link })
+  const { id, invite } = await author.call('shares.invite', { items: [await importTurns(author, 'Leeks', doubted, 'claude')] })
+  const { html } = await author.call('shares.invite-file', { link: invite.link })
+  expect(await old.upload('shares.accept-file', {}, Buffer.from(html))).toMatchObject({ post: id })
+})
+
+it.for(['0.8.0', 'this release'])('opens an invite file with facts from a known author on %s', async (release, context) => {
+  await requires(context, 'release')
+  const machine = await (release === '0.8.0' ? releasedMachine({}, releases[release]) : newMachine())
+  const file = join(machine.folder, 'chat.zip')
+  await writeFile(file, await exportOf('Leeks', doubted, 'claude'))
+  await machine.done(['import', file])
+  await using author = await userOn(machine, 'author')
+  await using friend = await socialNode({ handle: 'friend' })
+  await friend.call('invites.accept', { text: (await author.call('invites.create', {})).link })
+  const items = (await author.call('conversations.list', {})).items.map((item) => item.id)
+  const { id, invite } = await author.call('shares.invite', { items })
+  const { html } = await author.call('shares.invite-file', { link: invite.link })
+  await author.stop()
+  await friend.client().upload('shares.accept-file', {}, Readable.from([Buffer.from(html)]))
+  expect((await friend.call('posts.open', { post: id })).units).toContainEqual(
+    expect.objectContaining({ doubt: 'unmatched-edit' }),
+  )
 })
 
 it('adds nothing to a share of 0.7.0 until an edit was previewed', async (context) => {

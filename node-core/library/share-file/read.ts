@@ -14,7 +14,13 @@ export const filePost = storedPost
   .pick({ key: true, published: true, updated: true, expires: true, permissions: true, extent: true })
   .extend({ statement: z.base64().max(64 * 1024) })
 export type FilePost = z.output<typeof filePost>
-const manifestSchema = packageManifest.extend({ version: z.literal(1), page: z.string(), post: filePost.optional() })
+const manifestSchema = packageManifest.extend({
+  version: z.literal(1),
+  page: z.string(),
+  post: filePost.optional(),
+  /** Replaces `facts` beside `post`. Release 0.8.0 hashes `facts` to check the post's statement, and earlier releases do not. */
+  postFacts: packageManifest.shape.facts,
+})
 
 /** Ignores carriage returns, which mail programs and version control add. */
 export const pageHash = (page: string): string => hash('sha256', page.replaceAll('\r', ''), 'base64url')
@@ -29,7 +35,8 @@ export function readShareFile(
   const page = html.slice(0, at)
   try {
     const manifest = gunzipSync(Buffer.from(data, 'base64'), { maxOutputLength: postLimits.packageBytes }).toString()
-    const { content, facts, highlight, author, published, post, page: expected } = manifestSchema.parse(JSON.parse(manifest))
+    const parsed = manifestSchema.parse(JSON.parse(manifest))
+    const { content, postFacts, facts = postFacts, highlight, author, published, post, page: expected } = parsed
     const signer = signature ? signerOf(manifest, signature, published) : undefined
     if (expected !== pageHash(page) || (signature && !signer)) return undefined
     const files = content.attachments.map((_, index) => {

@@ -14,6 +14,7 @@ import { circleScope } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { type Claim, type PostProof, postIdOf, postStatement, wirePost } from './messages.ts'
+import { signedPost } from './signed-fields.ts'
 
 /** Public posts are reconciled for this many days. */
 export const PUBLIC_DAYS = 30
@@ -29,21 +30,9 @@ export function fromBytes<T>(schema: z.ZodType<T>, bytes: Uint8Array): T {
   }
 }
 
-/** Covers everything that is the same for all recipients of an edition, except the fields that earlier releases drop. */
-export function digestOf(post: z.output<typeof wirePost>): string {
-  const {
-    revision: _revision,
-    permissions: _permissions,
-    audience: _audience,
-    extent: _extent,
-    edits: _edits,
-    highlight: _highlight,
-    projects: _projects,
-    ...same
-  } = compiled(wirePost).parse(post)
-  const { stepsNotShared: _steps, ...content } = same.content
-  return scopedId('post-digest', hash('sha256', toBytes({ ...same, content })))
-}
+/** Covers what is the same for all recipients of an edition. */
+export const digestOf = (post: z.output<typeof wirePost>): string =>
+  scopedId('post-digest', hash('sha256', toBytes(signedPost(compiled(wirePost).parse(post)))))
 
 export const itemId = (post: string): string => `post ${post}`
 /** The ledger's scope for a claim by `author`. `recipient` matters only for a direct one. */

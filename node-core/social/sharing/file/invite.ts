@@ -10,6 +10,7 @@ import type { Input, Output } from '../../../contract/method.ts'
 import { highlightIn } from '../../../contract/social/highlight.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { type PostContent, postContent } from '../../../contract/social/post.ts'
+import { splitFacts } from '../../../contract/social/post-facts.ts'
 import { inviteInFile, MAX_FILE_BYTES, shareFileKind } from '../../../contract/social/share-file.ts'
 import { NONCE_BYTES, sealPackage } from '../../../contract/social/share-package.ts'
 import { extentOf } from '../../../contract/social/turns.ts'
@@ -23,6 +24,7 @@ import type { SharingDeps } from '../deps.ts'
 import { postIdOf } from '../messages.ts'
 import { newKey, type OpenPackage } from '../packages.ts'
 import { type Receiver, receivedPost } from '../receive.ts'
+import { signedContent } from '../signed-fields.ts'
 import { finishFile, signerFor } from './export.ts'
 import { writeShareFile } from './plain.ts'
 
@@ -34,7 +36,8 @@ type Method = (typeof shareInvites)['shares.invite-file']
  * @since 0.3.0
  */
 export const fileStatement = defineStatement('post.file-statement', z.string())
-const digestOf = (key: string, content: PostContent): string => hash('sha256', JSON.stringify([key, postContent.parse(content)]))
+export const fileDigestOf = (key: string, content: PostContent): string =>
+  hash('sha256', JSON.stringify([key, signedContent(postContent.parse(content))]))
 
 export async function writeInviteFile(
   deps: SharingDeps,
@@ -50,7 +53,8 @@ export async function writeInviteFile(
     throw new VivimError('conflict', 'A file cannot wait for consent or a start time, or count views. Send the link instead.')
   const { content, files, highlight } = await open(account, { id, author: account }, snapshot.package)
   const { name, handle } = await deps.people.requireProfile(account)
-  const statement = Buffer.from(await deps.delivery.sign(account, fileStatement, digestOf(key, content))).toString('base64')
+  const digest = fileDigestOf(key, splitFacts(content).content)
+  const statement = Buffer.from(await deps.delivery.sign(account, fileStatement, digest)).toString('base64')
   const plain = await writeShareFile(
     { content, files, highlight, author: { name, handle }, published: deps.context.clock.now() },
     {
@@ -77,7 +81,9 @@ async function isFromCurrentDevice(
   const signed = await delivery
     .verify(account, fileStatement, Buffer.from(post.statement, 'base64'))
     .catch(ignoreErrors('proof-invalid'))
-  return signed?.from === author && signed.body === digestOf(post.key, content)
+  // Release 0.8.0 signed the content with its facts.
+  const versions = [splitFacts(content).content, content]
+  return signed?.from === author && versions.some((version) => signed.body === fileDigestOf(post.key, version))
 }
 
 export async function acceptInviteFile(

@@ -76,7 +76,9 @@ export async function writeShareFile(whole: SharePackage, options: FileOptions):
   if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
     throw new VivimError('too-large', 'A share can hold 32 MiB.')
   const page = await writePage(whole, options)
-  const manifest = JSON.stringify({ version: 1, ...share, ...splitFacts(share.content), post, page: pageHash(page) })
+  const { content, facts } = splitFacts(share.content)
+  const factsField = post ? { postFacts: facts } : { facts }
+  const manifest = JSON.stringify({ version: 1, ...share, content, ...factsField, post, page: pageHash(page) })
   const data = (await promisify(gzip)(manifest)).toString('base64')
   return `${page}${DATA_BLOCK} data-signature="${signer ? signManifest(manifest, signer) : ''}">${data}</script></body></html>\n`
 }
