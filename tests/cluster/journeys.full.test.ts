@@ -86,6 +86,7 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
     const limits = () => ({ items: 100, bytes: Infinity })
     const cache = createCache<number>(node.context, {
       name: 'years',
+      source: 'none',
       subject: 'none',
       time: (year) => Date.UTC(year, 6),
       groups: () => ['feed'],

@@ -42,6 +42,7 @@ it('leaves neither text nor a position when an open post is revoked', async () =
   const id = await share()
   const stored = createCache(bo.context, {
     name: 'feed.position',
+    source: 'none',
     subject: 'none',
     time: () => 0,
     limits: () => ({ items: 200, bytes: Infinity }),
@@ -163,7 +164,13 @@ it('keeps the position in a chat’s library content until the message is delete
 it('lists a direct share that was stored without its listing, as 0.6.0 did', async () => {
   await follow(cy, ada)
   const id = await share({ people: [cy.did] })
-  const listings = defineCollection({ name: 'feed.listing', subject: 'timeline', schema: z.unknown(), merge: lastWriter })
+  const listings = defineCollection({
+    name: 'feed.listing',
+    source: 'none',
+    subject: 'timeline',
+    schema: z.unknown(),
+    merge: lastWriter,
+  })
   await cy.context.records(cy.did).update(async (batch) => {
     expect(await batch.get(listings, `${id} direct ${ada.did}`)).toBeDefined()
     batch.delete(listings, `${id} direct ${ada.did}`)

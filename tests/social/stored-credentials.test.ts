@@ -30,6 +30,7 @@ const bash = (command: string, result: string) => ({ name: 'Bash', input: { comm
 type Row = { id: number; version: number; credentials?: StoredCredentials; facts?: { conversation: string } }
 const cache = createCache<Row>(ada.context, {
   name: FACTS_COLLECTION,
+  source: 'derived',
   subject: 'none',
   time: ({ id, version }) => version * 2 ** 31 + id,
   limits: () => ({ items: 1000, bytes: 1e9 }),

@@ -12,6 +12,7 @@ import { computerRecords } from '../../network/delivery/index.ts'
 /** By device. */
 const confirmations = defineCollection({
   name: 'devices.applies-kept',
+  source: 'none',
   subject: 'account',
   schema: z.literal(true),
   merge: lastWriter,

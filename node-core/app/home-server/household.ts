@@ -35,6 +35,7 @@ export function createHousehold(
   /** By the id of the code. */
   const invited = createCache<{ circle: string | null }>(context, {
     name: 'servers.invited',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: MAX_OPEN_CODES, bytes: Infinity, age: 2 * CODE_MS }),

@@ -50,6 +50,7 @@ export function createManaging(
   /** Each address is added once, so that the user can remove or replace it. */
   const added = createCache<string>(context, {
     name: 'servers.followed',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 30, bytes: Infinity }),

@@ -36,6 +36,7 @@ type Report = z.output<typeof reportSchema>
 /** By device. The signature covers the JSON text, so later releases can add fields. */
 export const serverReports = defineCollection({
   name: 'servers.report',
+  source: 'none',
   subject: 'account',
   schema: z.object({ json: z.string(), signature: z.instanceof(Uint8Array) }),
   merge: lastWriter,

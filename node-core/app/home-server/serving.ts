@@ -53,6 +53,7 @@ export function createServing(
   /** Each step runs once for each join link, so that the user's later choices stay. */
   const finished = createCache<true>(context, {
     name: 'servers.setup',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 30, bytes: Infinity }),

@@ -63,6 +63,7 @@ export function createPairingByMail(
   /** By node, so that a link does not come along with a backup. */
   const serverLinks = createCache<Entry>(context, {
     name: 'pairing.server',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => ({ items: 2, bytes: Infinity }),

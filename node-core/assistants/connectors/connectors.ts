@@ -41,6 +41,7 @@ export function createConnectors(
   const { tokens } = deps
   const switches = createCache<number>(context, {
     name: 'connectors.on',
+    source: 'none',
     subject: 'none',
     time: (since) => since,
     limits: () => ({ items: 1, bytes: 1 << 10 }),

@@ -91,6 +91,7 @@ export function createAssistant(
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     groups: ({ read = [] }) => read,

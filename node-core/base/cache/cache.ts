@@ -13,6 +13,7 @@ import { decodeStored, encodeStored } from '../../util/stored-value.ts'
 import { erasingTime } from '../clock-check.ts'
 import type { ContextWith } from '../feature.ts'
 import { type ListedPage, openPage } from '../records/index.ts'
+import type { SourceRule } from '../sources/rule.ts'
 import { needsValue, type SubjectRule, subjectsOf } from '../subjects.ts'
 
 interface Limits {
@@ -26,6 +27,8 @@ export interface CacheOptions<T> {
   name: string
   /** What a value is about. A change reloads the screens that show this subject. */
   subject: SubjectRule<T>
+  /** Which conversation a value's text comes from. If the rule has `withoutText`, pass the cache to `Sweep.addCache`. */
+  source: SourceRule<NoInfer<T>>
   /** Orders lists and eviction. Stored unencrypted. */
   time(value: T): number
   groups?(value: T): readonly string[]
@@ -39,6 +42,7 @@ interface ListOptions {
 /** `account` is the local number. `value` is undefined for a deletion, and `key` too if several values were deleted. */
 type ChangeListener<T> = (account: number, key?: string, value?: T) => void
 export interface Cache<T> {
+  readonly source: SourceRule<T>
   get(account: Did, key: string): Promise<T | undefined>
   /** One query for all keys. */
   getMany(account: Did, keys: readonly string[]): Promise<(T | undefined)[]>
@@ -150,6 +154,7 @@ export function createCache<T>(
 
   const exclusive = createLocks()
   return {
+    source: options.source,
     trim: (account) => exclusive(account, () => trim(account)),
     get,
     async put(account, key, value) {

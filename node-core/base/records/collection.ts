@@ -5,6 +5,7 @@
 import type { z } from 'zod'
 import type { BlobId } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
+import type { SourceRule } from '../sources/rule.ts'
 import type { SubjectRule } from '../subjects.ts'
 import type { MergeRule } from './merge.ts'
 
@@ -13,6 +14,8 @@ export interface Collection<T> {
   readonly name: string
   /** What a value is about. A change reloads the screens that show this subject. */
   readonly subject: SubjectRule<T>
+  /** Which conversation a value's text comes from, so that Private and deletion reach it. */
+  readonly source: SourceRule<NoInfer<T>>
   /** Values are DAG-CBOR (JSON plus bytes) of at most 250 KiB. Versions that do not match the schema are skipped on read. */
   readonly schema: z.ZodType<T>
   /** Secondary key for `list` and `count`. With concurrent versions, the last writer's group and sort value apply. */
@@ -30,7 +33,14 @@ export interface Collection<T> {
   readonly deletionWins?: true
 }
 
-export const defineCollection = <T>(collection: Collection<T>): Collection<T> => collection
+const declared: Collection<unknown>[] = []
+/** Those of the modules that are loaded. */
+export const declaredCollections: readonly Collection<unknown>[] = declared
+
+export function defineCollection<T>(collection: Collection<T>): Collection<T> {
+  declared.push(collection)
+  return collection
+}
 
 /**
  * The collection of the deletions that win over concurrent writes. A deletion's key is the `recordId` of the deleted record, and

@@ -1,5 +1,5 @@
 /** Keyed values in an account's log: the storage of all social features. */
-export { type Collection, defineCollection, groupName } from './collection.ts'
+export { type Collection, declaredCollections, defineCollection, groupName } from './collection.ts'
 export { encodable } from './encodable.ts'
 export { changes } from './memo.ts'
 export { both, byField, type Conflict, either, highest, lastWriter, pickField, type TrackingRule } from './merge.ts'

@@ -12,13 +12,14 @@ const schema = z.object({ name: z.string(), bio: z.string(), isLocked: z.boolean
 const first = { name: '', bio: '', isLocked: false, isListed: false }
 const profiles = defineCollection({
   name: 'test.profile',
+  source: 'none',
   subject: 'person',
   schema,
   merge: byField<z.output<typeof schema>>({ isLocked: either, isListed: both }),
   deletionWins: true,
 })
 /** Writes as releases up to 0.7.0 do. */
-const asReleased = defineCollection({ name: profiles.name, subject: 'person', schema, merge: lastWriter })
+const asReleased = defineCollection({ name: profiles.name, source: 'none', subject: 'person', schema, merge: lastWriter })
 
 function computerOf(store: TestStore) {
   const { reader, account, keys, writer } = store

@@ -16,6 +16,7 @@ import { createRecords } from './records.ts'
 
 const limits = defineCollection({
   name: 'test.limit',
+  source: 'none',
   subject: 'none',
   schema: z.object({ n: z.int(), blob: blobId.optional() }),
   group: ({ n }) => (n % 2 ? 'odd' : 'even'),

@@ -35,12 +35,14 @@ export function readingHandlers(
   const { accountOf, clock, reader } = context
   const readings = createCache<Reading>(context, {
     name: 'bookmarks.position',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits,
   })
   const seen = createCache<{ latest: Moment; before: Moment }>(context, {
     name: 'bookmarks.visit',
+    source: 'none',
     subject: 'none',
     time: () => 0,
     limits,

@@ -15,6 +15,7 @@ export const conversationOf = (id: PartId): ConversationId => splitMessageId(spl
 /** By target. */
 export const starred = defineCollection<z.output<typeof star>>({
   name: 'bookmarks.star',
+  source: 'none',
   subject: 'library',
   schema: star,
   group: ({ target }) => conversationOf(target),

@@ -16,6 +16,7 @@ export type OwnerCall = <Name extends keyof Api>(name: Name, input: z.input<Api[
 /** The copies whose chat no export has brought yet, by the conversation's id. */
 const linkCopies = defineCollection({
   name: 'capture.link-copy',
+  source: 'none',
   subject: 'library',
   schema: z.object({ site: z.enum(chatSites), time: z.number() }),
   merge: lastWriter,

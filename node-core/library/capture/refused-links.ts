@@ -10,6 +10,7 @@ import type { ShareLink } from './share-links.ts'
 
 const refusedLinks = defineCollection({
   name: 'capture.refused-link',
+  source: 'none',
   subject: 'library',
   schema: refusedLink,
   merge: lastWriter,

@@ -30,6 +30,7 @@ export interface Sources {
 export function createSources(context: ContextWith<'clock' | 'problems' | 'storage'>): Sources {
   const stopped = createCache<SourceList['stoppedSites'][number]>(context, {
     name: 'capture.stopped-site',
+    source: 'none',
     subject: { account: 'any', library: 'any' },
     time: ({ at }) => at,
     limits: () => ({ items: 100, bytes: 1024 * 1024 }),

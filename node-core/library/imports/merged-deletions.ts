@@ -11,6 +11,7 @@ import { conversationIdFor } from '../conversations/index.ts'
 /** The former account, by the conversation's id in it. */
 export const mergedDeletions = defineCollection({
   name: 'imports.merged-deletion',
+  source: 'none',
   subject: 'library',
   schema: did,
   merge: lastWriter,

@@ -11,6 +11,7 @@ import type { Installations, OpenWeb } from './installation.ts'
 /** By model: the user declined or removed it, so it is not offered again. */
 const declined = defineCollection<boolean>({
   name: 'models.declined',
+  source: 'none',
   subject: 'account',
   schema: z.boolean(),
   merge: lastWriter,

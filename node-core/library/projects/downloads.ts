@@ -12,6 +12,7 @@ import type { Download } from './group-types.ts'
 /** The file's name by import id. Opening the download deletes its record. */
 export const closedDownloads = defineCollection({
   name: 'projects.download',
+  source: 'none',
   subject: 'library',
   schema: z.string(),
   merge: lastWriter,

@@ -14,6 +14,7 @@ import { type Choice, conversationChoices } from './records.ts'
 /** By import id. */
 const running = defineCollection({
   name: 'projects.private-import',
+  source: 'none',
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,

@@ -32,6 +32,7 @@ const settingsByField = byField<Settings>({
 /** By project id. */
 export const projectSettings = defineCollection<Settings>({
   name: 'projects.project',
+  source: 'none',
   subject: 'library',
   schema: settings,
   merge: {
@@ -57,6 +58,7 @@ export type Choice = z.output<typeof choice>
 /** By conversation id. It outlives the conversation, so it holds when that is imported again. */
 export const conversationChoices = defineCollection<Choice>({
   name: 'projects.conversation',
+  source: 'none',
   subject: 'library',
   schema: choice,
   merge(older, newer) {
@@ -68,6 +70,7 @@ export const conversationChoices = defineCollection<Choice>({
 /** By question id: whether what was asked about is private. */
 export const privateAnswers = defineCollection<boolean>({
   name: 'projects.answer',
+  source: 'none',
   subject: 'library',
   schema: z.boolean(),
   merge: either,
@@ -84,6 +87,7 @@ export type FolderFacts = z.output<typeof folderFacts>
 /** By folder. */
 export const foundFolders = defineCollection<FolderFacts>({
   name: 'projects.folder',
+  source: 'none',
   subject: 'library',
   schema: folderFacts,
   merge: (older, newer) => ({ ...newer, ...older }),
@@ -122,6 +126,7 @@ export const visitKey = (conversation: string, folder: string): string => `${con
  */
 export const foundRepositories = defineCollection<Repository>({
   name: 'projects.repository',
+  source: 'none',
   subject: 'library',
   schema: repository,
   merge: (older, newer) => (older.remote || (older.folder && !newer.remote) ? older : newer),

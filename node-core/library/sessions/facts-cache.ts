@@ -60,6 +60,7 @@ export function createFactsCache(
   const tasks = context.scheduler.scope('erasing the facts of deleted sessions')
   const cache = createCache<Row>(context, {
     name: FACTS_COLLECTION,
+    source: 'derived',
     subject: 'none',
     time: stampOf,
     limits: () => ({ items: 400_000, bytes: 512 * 1024 * 1024 }),

@@ -30,6 +30,7 @@ type Addresses = z.output<typeof addressesSchema>
 /** By instance. A record stays while another computer stands in. Nodes up to 0.6.0 write none. */
 export const homeAddresses = defineCollection({
   name: 'computers.addresses',
+  source: 'none',
   subject: 'account',
   schema: z.object({ json: z.string(), signature: z.instanceof(Uint8Array) }),
   merge: lastWriter,

@@ -23,6 +23,7 @@ const MAX_UPLOADED_BYTES = 64 * 1024 * 1024
 /** The recipient deletes the record once it has everything, which confirms it. */
 export const sentConversations = defineCollection({
   name: 'computers.conversation',
+  source: 'none',
   subject: 'account',
   schema: z.object({ to: did, conversation: conversationId, parts: z.array(bytes), files: z.array(blobId) }),
   group: ({ to }) => to,
@@ -49,6 +50,7 @@ export function createContent(context: ContextWith<'clock' | 'records' | 'storag
   /** By device and file or part: when it was last mailed, in either direction. */
   const mailed = createCache<number>(context, {
     name: 'computers.mailed',
+    source: 'none',
     subject: 'none',
     time: (time) => time,
     limits: () => ({ items: 20_000, bytes: Infinity }),

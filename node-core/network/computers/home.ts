@@ -28,6 +28,7 @@ export function createHome(context: ComputersContext, deps: ExchangeDeps): Home 
   /** By device, so that the choice does not come along with a backup. */
   const choices = createCache<boolean>(context, {
     name: 'computers.remembered',
+    source: 'none',
     subject: 'account',
     time: () => clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),

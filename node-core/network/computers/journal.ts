@@ -29,6 +29,7 @@ export function createJournal(context: ContextWith<'clock' | 'sharedRows' | 'sto
   const { kinds } = context.sharedRows
   const entries = createCache<Entry>(context, {
     name: 'computers.change',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     groups: ({ isMinor }) => (isMinor ? [] : [MAJOR]),

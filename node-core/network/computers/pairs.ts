@@ -60,6 +60,7 @@ export function createPairs(context: ContextWith<'clock' | 'storage'>, onNew: (a
   const { clock } = context
   const stored = createCache<PairState>(context, {
     name: 'computers.pair',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 100, bytes: Infinity }),

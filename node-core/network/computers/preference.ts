@@ -17,6 +17,7 @@ const RETURN_DELAYS = { first: 5 * MINUTE, most: HOUR }
 /** Not a field of the home record, which nodes up to 0.6.0 rewrite whole. The instance outlasts a new device key. */
 const preferences = defineCollection({
   name: 'computers.preferred',
+  source: 'none',
   subject: 'account',
   schema: z.object({ device: did.nullable(), instance: did.optional() }),
   merge: lastWriter,
@@ -29,6 +30,7 @@ export function createPreference(context: ComputersContext, { delivery, mail }: 
   /** Stored, because a server that keeps crashing would otherwise forget them. */
   const returns = createCache<number[]>(context, {
     name: 'computers.returns',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 1, bytes: Infinity }),

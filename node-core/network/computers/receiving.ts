@@ -22,6 +22,7 @@ export function createReceiving(
   const startedAt = clock.now()
   const fragments = createCache<{ update: string; bytes: Uint8Array }>(context, {
     name: 'computers.fragment',
+    source: 'in transit',
     subject: 'none',
     time: () => clock.now(),
     groups: ({ update }) => [update],

@@ -17,6 +17,7 @@ export function createConfirmedTime(
   const { clock } = context
   const stored = createCache<number>(context, {
     name: 'delivery.confirmed-time',
+    source: 'none',
     subject: 'none',
     time: (time) => time,
     limits: () => ({ items: 10, bytes: Infinity }),

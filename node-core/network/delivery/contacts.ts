@@ -38,6 +38,7 @@ const sameRevocations = (a: Card, b: Card): boolean => a.revoked.every((one) => 
 
 export const savedCards = defineCollection({
   name: 'delivery.contact',
+  source: 'none',
   subject: 'none',
   schema: storedSchema,
   merge: (older, newer) => toStored(mergeCards(fromStored(older), fromStored(newer))),

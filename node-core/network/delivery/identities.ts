@@ -36,6 +36,7 @@ type Home = z.infer<typeof homeSchema> & {
 /** Of concurrent claims, the last writer's wins, as in every release. */
 const homes = defineCollection<Home>({
   name: 'delivery.home',
+  source: 'none',
   subject: 'account',
   schema: homeSchema,
   merge: (older, newer) => ({ ...newer, loser: older, ...(older.term >= newer.term && { term: older.term, isOutranked: true }) }),
@@ -47,6 +48,7 @@ const keyFor = (epoch: string, home: Home | undefined): Home['key'] | undefined 
 /** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
 const keyPairs = defineCollection({
   name: 'delivery.key',
+  source: 'none',
   subject: 'none',
   schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }),
   merge: lastWriter,

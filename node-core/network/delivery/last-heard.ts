@@ -21,6 +21,7 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
   const { clock } = context
   const stored = createCache<number>(context, {
     name: 'delivery.heard',
+    source: 'none',
     subject: 'none',
     time: (time) => time,
     limits: () => ({ items: PEOPLE, bytes: Infinity }),

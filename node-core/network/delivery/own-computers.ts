@@ -21,6 +21,7 @@ const listingSchema = z.object({
 /** By device. */
 export const computerRecords = defineCollection({
   name: 'computers.computer',
+  source: 'none',
   subject: 'account',
   schema: listingSchema,
   merge: (older, newer) => ({ ...older, ...newer }),

@@ -48,6 +48,7 @@ interface ParkingDeps {
 export function createParking(context: ContextWith<'accounts' | 'clock' | 'storage'>, { tasks, handle, finished }: ParkingDeps) {
   const parked = createCache<ParkedMessage>(context, {
     name: 'delivery.parked',
+    source: 'in transit',
     subject: 'none',
     time: () => context.clock.now(),
     groups: ({ from, reason }) => [from, `for ${reason}`],

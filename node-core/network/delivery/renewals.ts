@@ -29,6 +29,7 @@ export function createRenewals(context: ContextWith<'clock' | 'storage'>) {
   const { clock } = context
   const stored = createCache<Renewal>(context, {
     name: 'delivery.renewal',
+    source: 'none',
     subject: 'none',
     time: ({ due }) => due,
     groups: ({ asker }) => [asker],

@@ -54,6 +54,7 @@ export function createRepair(
   const { outbox, sender, charge, renewals } = deps
   const heldReceipts = createCache<{ from: Did; id: string; files: string }>(context, {
     name: 'delivery.held-receipt',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     groups: ({ files }) => [files],

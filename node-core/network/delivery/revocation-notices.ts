@@ -20,6 +20,7 @@ export function createRevocationNotices(
   /** By device, so that pairing again ends the warning. */
   const received = createCache<true>(context, {
     name: 'delivery.revoked',
+    source: 'none',
     subject: 'account',
     time: () => context.clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),

@@ -47,6 +47,7 @@ export function createWitness(
   const listeners: Parameters<Witness['onReturned']>[0][] = []
   const stored = createCache<readonly Uint8Array[]>(context, {
     name: 'delivery.marks',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: PEOPLE, bytes: Infinity }),

@@ -76,6 +76,7 @@ export async function openSpool(
   const { clock } = context
   const stored = createCache<Spooled>(context, {
     name: 'mail.spool',
+    source: 'in transit',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: 2 * LIMITS.items, bytes: 2 * LIMITS.bytes, age: MAX_AGE_MS }),

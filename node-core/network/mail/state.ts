@@ -29,7 +29,13 @@ const setupSchema = z.object({
 })
 export type Setup = z.infer<typeof setupSchema>
 /** In the log, so that a restored or newly chosen home node reads the same mailboxes. */
-export const setups = defineCollection<Setup>({ name: 'mail.setup', subject: 'account', schema: setupSchema, merge: mergeSetups })
+export const setups = defineCollection<Setup>({
+  name: 'mail.setup',
+  source: 'none',
+  subject: 'account',
+  schema: setupSchema,
+  merge: mergeSetups,
+})
 export const SETUP = 'setup'
 export const MAILBOXES = 2
 
@@ -79,6 +85,7 @@ export interface Notebook {
 export function createNotesStore(context: ContextWith<'clock' | 'storage'>) {
   const cache = createCache<Notes>(context, {
     name: 'mail.notes',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),

@@ -11,6 +11,7 @@ export function knownPeersStore(
 ): NonNullable<PeerOptions['knownPeers']> {
   const cache = createCache<KnownPeers>(context, {
     name: 'known-peers',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => ({ items: 1, bytes: 1 << 20 }),

@@ -22,6 +22,7 @@ export function watchUnfinishedCopies(
   const tasks = context.scheduler.scope('revoking an abandoned computer')
   const copies = createCache<{ device: Did; time: number }>(context, {
     name: 'pairing.copies',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: MAX_TRACKED, bytes: Infinity }),

@@ -56,6 +56,7 @@ export function createActivities(
   const { clock, pubsub } = context
   const journal = createCache<Entry>(context, {
     name: 'activities.entry',
+    source: 'post',
     subject: 'none',
     time: ({ position }) => position,
     groups: ({ post }) => (post ? [post] : []),

@@ -33,6 +33,7 @@ const TIMEOUT_MS = 20_000
 
 const settings = defineCollection({
   name: 'calls.settings',
+  source: 'none',
   subject: 'account',
   schema: callSettings,
   merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),

@@ -53,6 +53,7 @@ export function createJoining(
   const { records } = context
   const kept = createCache<FromOwner>(context, {
     name: 'circles.before-joining',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     groups: ({ circle }) => [circle],

@@ -20,6 +20,7 @@ const KEEP_MS = 30 * DAY
 /** By invite id. `since` is absent if the circle was on hold after a restore. `from` is as in `postGrants`. */
 const links = defineCollection({
   name: 'circles.link',
+  source: 'none',
   subject: { account: 'any', circle: ({ circle }) => circle },
   schema: z.object({ circle: circleId, since: count.optional(), from: time, expires: time }),
   merge: lastWriter,

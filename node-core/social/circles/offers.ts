@@ -25,6 +25,7 @@ export function createOffers<T extends { id: string; from: string; time: number 
 ): Offers<T> {
   const cache = createSharedCache<T>(context, {
     name: collection.name,
+    source: collection.source,
     subject: collection.subject,
     keyOf: ({ id }) => id,
     time: ({ time }) => time,

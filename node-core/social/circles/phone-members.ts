@@ -12,6 +12,7 @@ const schema = z.object({ circle: z.string(), who: did, since: time, share: z.st
 export type PhoneMember = z.output<typeof schema>
 export const phoneMembers = defineCollection({
   name: 'circles.phone-member',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema,
   group: ({ circle }) => circle,

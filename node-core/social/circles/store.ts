@@ -45,6 +45,7 @@ export interface CirclesDeps {
 
 export const circles = defineCollection({
   name: 'circles.circle',
+  source: 'none',
   subject: { circle: 'key' },
   schema: storedCircle,
   merge: circleRule,
@@ -54,6 +55,7 @@ export const circles = defineCollection({
 /** Old keys are kept, because a post may arrive days after it was encrypted. */
 export const epochKeys = defineCollection({
   name: 'circles.key',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema: z.object({ circle: circleId, key: symmetricKey, signed: statement.optional() }),
   group: ({ circle }) => circle,
@@ -64,6 +66,7 @@ export const epochName = (circle: string, epoch: string): string => `${circle}/$
 /** By circle and member: the member's `joinStatement`. */
 export const joinProofs = defineCollection({
   name: 'circles.joined',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema: z.object({ circle: circleId, proof: statement }),
   group: ({ circle }) => circle,
@@ -74,6 +77,7 @@ const invitation = invitationBody.extend({ id: circleId, from: did, time, accept
 export type Invitation = z.output<typeof invitation>
 export const invitations = defineCollection({
   name: 'circles.invitation',
+  source: 'none',
   subject: 'circle',
   schema: invitation,
   merge: lastWriter,
@@ -85,6 +89,7 @@ const waitingChange = z.object({ circle: circleId, by: did, command: memberComma
 export type WaitingChange = z.output<typeof waitingChange>
 export const waitingChanges = defineCollection({
   name: 'circles.waiting',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema: waitingChange,
   group: ({ circle }) => circle,
@@ -94,6 +99,7 @@ export const waitingChanges = defineCollection({
 /** Lets a person whom the account invited read its own posts from before their `since`: from a time, and up to an epoch. */
 export const postGrants = defineCollection({
   name: 'circles.grant',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema: z.object({ circle: circleId, who: did, from: time, lastEpoch: count }),
   group: ({ circle }) => circle,
@@ -107,6 +113,7 @@ export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who:
 /** By circle id: the owner of a circle that the account declined, left or was removed from. */
 export const formerCircles = defineCollection({
   name: 'circles.former',
+  source: 'none',
   subject: { circle: 'key' },
   schema: did,
   merge: lastWriter,
@@ -115,6 +122,7 @@ export const formerCircles = defineCollection({
 /** By the id of a circle that the account deleted: the removal that each person was sent, for those who lose it in a restore. */
 export const deletedCircles = defineCollection({
   name: 'circles.deleted',
+  source: 'none',
   subject: { circle: 'key' },
   schema: z.object({ nonce: invitationBody.shape.nonce, versions: z.record(z.string(), count) }),
   merge: (older, newer) => ({ ...newer, versions: { ...older.versions, ...newer.versions } }),
@@ -126,6 +134,7 @@ export const pinRank = ({ version, posts }: PinList): string =>
 /** By circle id. */
 export const pinLists = defineCollection({
   name: 'circles.pins',
+  source: 'none',
   subject: { circle: 'key' },
   schema: z.object({ list: pinsStatement.schema, signed: statement }),
   merge: highest(({ list }) => pinRank(list)),
@@ -134,6 +143,7 @@ export const pinLists = defineCollection({
 /** By circle id: how many posts the owner held for this account when it joined. */
 export const expectedPosts = defineCollection({
   name: 'circles.expected',
+  source: 'none',
   subject: { circle: 'key' },
   schema: z.object({ posts: count, time }),
   merge: lastWriter,

@@ -50,6 +50,7 @@ export function createCopies(
   const exclusive = createLocks()
   const stored = createCache<Noticed>(context, {
     name: 'copies.noticed',
+    source: 'none',
     subject: 'account',
     time: ({ time }) => time,
     limits: () => ({ items: 10, bytes: Infinity }),

@@ -26,6 +26,7 @@ export type HeldMails = ReturnType<typeof createHeldMails>
 export function createHeldMails({ context }: DeltaChatDeps) {
   const held = createCache<HeldMail>(context, {
     name: 'delta-chat.held',
+    source: 'in transit',
     subject: 'none',
     time: ({ order }) => order,
     groups: ({ link, signer }) => [link, signer],

@@ -28,6 +28,7 @@ export function createIdentities(deps: DeltaChatDeps, signal: AbortSignal) {
   const revoking = new Map<Did, Promise<unknown>>()
   const avoided = createCache<{ until: number }>(context, {
     name: 'delta-chat.avoided-relay',
+    source: 'none',
     subject: 'none',
     time: ({ until }) => until,
     limits: () => ({ items: 20, bytes: Infinity }),

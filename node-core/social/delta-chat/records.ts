@@ -25,6 +25,7 @@ export type Identity = z.output<typeof identity> & {
 export const SELF = 'self'
 export const identities = defineCollection<Identity>({
   name: 'delta-chat.identity',
+  source: 'none',
   subject: 'account',
   schema: identity,
   merge: (older, newer) => (older.accountKey === newer.accountKey ? older : { ...newer, loser: older }),
@@ -37,6 +38,7 @@ const addresses = z.object({ logins: z.array(login.extend({ retired: time.nullab
 export type Addresses = z.output<typeof addresses>
 export const ownAddresses = defineCollection<Addresses>({
   name: 'delta-chat.addresses',
+  source: 'none',
   subject: 'account',
   schema: addresses,
   merge: lastWriter,
@@ -48,6 +50,7 @@ export const ownAddresses = defineCollection<Addresses>({
  */
 export const keptEpochs = defineCollection({
   name: 'delta-chat.kept-epoch',
+  source: 'none',
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
@@ -83,6 +86,7 @@ const token = z.object({
 export type Token = z.output<typeof token>
 export const tokens = defineCollection<Token>({
   name: 'delta-chat.token',
+  source: 'none',
   subject: 'account',
   schema: token,
   merge: (older, newer) => (!newer.used && (older.used || (older.address && older.address !== newer.address)) ? older : newer),
@@ -142,6 +146,7 @@ const peer = z.object({
 export type Peer = z.output<typeof peer>
 export const peers = defineCollection<Peer>({
   name: 'delta-chat.peer',
+  source: 'none',
   subject: { person: 'key' },
   schema: peer,
   group: ({ fingerprint }) => fingerprint,
@@ -183,6 +188,7 @@ export type MailRecord = z.output<typeof mail>
 export const mailKey = (to: string, id: string): string => `${to} ${id}`
 export const mails = defineCollection<MailRecord>({
   name: 'delta-chat.mail',
+  source: 'post',
   subject: 'delivery',
   schema: mail,
   group: ({ peer: who, id, kind }) => (kind === 'other' ? undefined : mailKey(who, id)),
@@ -218,6 +224,7 @@ const pendingItem = item.extend({
 export type PendingItem = z.output<typeof pendingItem>
 export const pendingItems = defineCollection<PendingItem>({
   name: 'delta-chat.pending',
+  source: 'in transit',
   subject: 'delivery',
   schema: pendingItem,
   group: ({ peer: who }) => who,
@@ -227,6 +234,7 @@ export const pendingItems = defineCollection<PendingItem>({
 /** By `mailKey` of the outbox's id: a message that is not known to have arrived. Release 0.4.0 did not note its `items`. */
 export const unconfirmed = defineCollection({
   name: 'delta-chat.unconfirmed',
+  source: 'none',
   subject: 'delivery',
   schema: z.object({ peer: did, time, items: z.array(z.string()).optional() }),
   group: ({ peer: who }) => who,
@@ -236,6 +244,7 @@ export const unconfirmed = defineCollection({
 /** By peer: a share that went out before the key, and is sent again at `due` unless it was seen. */
 export const earlyShares = defineCollection({
   name: 'delta-chat.early-share',
+  source: 'none',
   subject: 'none',
   schema: z.object({ share: z.string(), mail: z.string(), due: time }),
   merge: lastWriter,
@@ -252,6 +261,7 @@ const announcement = z.object({
 export type Announcement = z.output<typeof announcement>
 export const announcements = defineCollection<Announcement>({
   name: 'delta-chat.announcement',
+  source: 'none',
   subject: 'none',
   schema: announcement,
   merge: lastWriter,

@@ -55,6 +55,7 @@ export function createRunning(deps: DeltaChatDeps, tasks: Scheduler, requests: J
   const announcer = createAnnouncer(deps)
   const refusals = createCache<DeltaChatStatus['refused'][number]>(context, {
     name: 'delta-chat.refused',
+    source: 'none',
     subject: 'account',
     time: ({ last }) => last,
     limits: () => ({ items: mailRefusal.options.length, bytes: Infinity, age: REFUSALS_KEPT_MS }),

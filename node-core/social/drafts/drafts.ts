@@ -7,6 +7,7 @@ import { requireOpenPosts } from '../../contract/scope.ts'
 export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
   const stored = createCache<{ text: string; time: number }>(context, {
     name: 'drafts.item',
+    source: 'post',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: 100, bytes: 4 * 1024 * 1024 }),

@@ -23,6 +23,7 @@ export const readBy = (post: string, actor: string): string => `${post} ${new UR
 export function createKnownIds(context: ContextWith<'clock' | 'storage'>): KnownIds {
   const cache = createCache<string[]>(context, {
     name: 'federation.known-ids',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     groups: (origins) => origins,

@@ -13,6 +13,7 @@ const MAX_ORIGINS = 8
 const KEY = 'own'
 const origins = defineCollection({
   name: 'federation.origins',
+  source: 'none',
   subject: 'account',
   schema: z.array(z.string()),
   merge: lastWriter,

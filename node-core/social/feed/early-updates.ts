@@ -27,6 +27,7 @@ interface EarlyUpdates {
 export function createEarlyUpdates(context: ContextWith<'clock' | 'random' | 'storage'>): EarlyUpdates {
   const cache = createCache<EarlyUpdate>(context, {
     name: 'feed.early-update',
+    source: 'post',
     subject: 'none',
     time: ({ time }) => time,
     groups: ({ update }) => [update.post],

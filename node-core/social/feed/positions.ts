@@ -11,6 +11,7 @@ const MAX_POSITIONS = 200
 export function createPositions(context: ContextWith<'clock' | 'storage'>, timeline: Timeline) {
   const stored = createCache<{ id: string; unit: number; above: number; edited: number; time: number }>(context, {
     name: 'feed.position',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: MAX_POSITIONS, bytes: Infinity }),

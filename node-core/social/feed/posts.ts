@@ -29,6 +29,7 @@ export function createPosts(deps: FeedDeps) {
   const { delivery, people, notifications, sharing, timeline, responses, withPost } = deps
   const removedRevisions = createSharedCache<number>(deps.context, {
     name: 'feed.removed',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),

@@ -29,6 +29,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   /** Reshares whose post could not be fetched. They are shown if its author answers through a mailbox. */
   const awaited = createCache<Reaction>(deps.context, {
     name: 'feed.awaited-reshare',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     groups: ({ body }) => [body.post.author],

@@ -4,6 +4,7 @@ import { defineCollection, lastWriter } from '../../base/records/index.ts'
 
 export const removedCopies = defineCollection({
   name: 'feed.removed-copy',
+  source: 'none',
   subject: { post: 'key', timeline: 'any' },
   schema: z.object({ author: z.string() }),
   group: ({ author }) => author,

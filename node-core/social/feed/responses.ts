@@ -46,6 +46,7 @@ const groupOf = ({ post, kind }: Response): string => `${post.id} ${kind}`
 export const postOfGroup = (group: string): string => group.slice(0, group.indexOf(' '))
 export const loggedResponses = defineCollection({
   name: 'feed.response',
+  source: 'post',
   subject: { post: ({ post }) => post.id },
   schema: response,
   group: groupOf,
@@ -56,6 +57,7 @@ export const loggedResponses = defineCollection({
 /** The ids of the posts whose replies bring no notification. */
 export const mutedThreads = defineCollection({
   name: 'feed.muted',
+  source: 'none',
   subject: { post: 'key' },
   schema: z.boolean(),
   merge: lastWriter,
@@ -77,6 +79,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
   const { records, clock } = context
   const cache = createSharedCache<Response>(context, {
     name: 'feed.response',
+    source: 'post',
     subject: { post: ({ post }) => post.id },
     keyOf: ({ id }) => id,
     time: () => clock.now(),
@@ -86,6 +89,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
   /** The counts that a post's author last reported. */
   const totals = createSharedCache<{ likes: number; reshares: number }>(context, {
     name: 'feed.totals',
+    source: 'none',
     subject: { post: 'key' },
     isMinor: true,
     time: () => clock.now(),

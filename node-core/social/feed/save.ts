@@ -14,6 +14,7 @@ import type { FeedDeps } from './deps.ts'
 
 export const savedPosts = defineCollection({
   name: 'feed.saved',
+  source: 'none',
   subject: { post: 'key' },
   schema: conversationId,
   merge: lastWriter,

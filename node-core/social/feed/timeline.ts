@@ -33,6 +33,7 @@ export type TimelineEntry = z.output<typeof entry>
 
 export const loggedPosts = defineCollection({
   name: 'feed.post',
+  source: 'post',
   subject: { post: 'key', timeline: 'any' },
   schema: entry,
   sort: ({ at }) => at,
@@ -42,13 +43,20 @@ export const loggedPosts = defineCollection({
 /** A record has only one group, so each list that contains a post gets a small record of its own. */
 const listings = defineCollection({
   name: 'feed.listing',
+  source: 'none',
   subject: 'timeline',
   schema: z.object({ list: z.string(), id: z.string(), at: time }),
   group: ({ list }) => list,
   sort: ({ at }) => at,
   merge: lastWriter,
 })
-const settings = defineCollection({ name: 'feed.retention', subject: 'account', schema: retention, merge: byField<Retention>() })
+const settings = defineCollection({
+  name: 'feed.retention',
+  source: 'none',
+  subject: 'account',
+  schema: retention,
+  merge: byField<Retention>(),
+})
 
 export const lists = {
   person: (id: string) => `person ${id}`,
@@ -84,6 +92,7 @@ export function createTimeline(
   const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention
   const cache = createSharedCache<TimelineEntry>(context, {
     name: 'feed.post',
+    source: 'post',
     subject: { post: 'key', timeline: 'any' },
     keyOf: ({ post }) => post.id,
     time: ({ at }) => at,

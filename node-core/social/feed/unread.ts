@@ -18,7 +18,13 @@ import type { Feed } from './types.ts'
 const POSTS_COUNTED = 100
 
 /** By circle: when the last post that the user has seen there arrived. */
-const circleMarks = defineCollection({ name: 'feed.circle-seen', subject: 'seen', schema: z.number(), merge: Math.max })
+const circleMarks = defineCollection({
+  name: 'feed.circle-seen',
+  source: 'none',
+  subject: 'seen',
+  schema: z.number(),
+  merge: Math.max,
+})
 /** Circles without a mark count from the time under this key, so that posts which were read before an upgrade stay read. */
 const FIRST_MARK = 'circles'
 
@@ -58,6 +64,7 @@ export function createUnread(
   const { context, notifications, people, timeline } = deps
   const seen = createCache<number>(context, {
     name: 'feed.seen',
+    source: 'none',
     subject: 'seen',
     time: (time) => time,
     limits: () => ({ items: 2, bytes: Infinity }),
@@ -65,6 +72,7 @@ export function createUnread(
   /** By post: when it was seen outside its circle. A circle's mark takes over once none of its posts is left unseen. */
   const seenPosts = createCache<number>(context, {
     name: 'feed.posts-seen',
+    source: 'none',
     subject: 'seen',
     time: (time) => time,
     limits: () => ({ items: 5 * POSTS_COUNTED, bytes: Infinity }),

@@ -32,6 +32,7 @@ export type Accepted = z.infer<typeof schema>
 /** Keyed by the inviter's DID. */
 export const accepted = defineCollection({
   name: 'invites.accepted',
+  source: 'none',
   subject: 'account',
   schema,
   merge: lastWriter,

@@ -15,6 +15,7 @@ import type { Welcome } from './messages.ts'
 /** Keyed by the inviter's DID. `circle` is the one whose invitation is still to be declined. */
 export const dismissed = defineCollection({
   name: 'invites.dismissed',
+  source: 'none',
   subject: 'account',
   schema: z.object({ at: time, circle: z.string().optional() }),
   merge: lastWriter,

@@ -39,6 +39,7 @@ const schema = z.object({
 type Issued = z.infer<typeof schema>
 const issued = defineCollection<Issued>({
   name: 'invites.issued',
+  source: 'none',
   subject: { account: 'any', shares: 'any' },
   schema,
   sort: ({ created }) => created,

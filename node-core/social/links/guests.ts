@@ -24,6 +24,7 @@ export type Guests = ReturnType<typeof createGuests>
 export function createGuests({ context, notifications }: Pick<LinksDeps, 'context' | 'notifications'>) {
   const stored = createSharedCache<Stored>(context, {
     name: 'links.reply',
+    source: 'post',
     subject: { post: ({ share }) => share },
     time: ({ arrived }) => arrived,
     groups: ({ share, thread }) => [share, thread],

@@ -38,6 +38,7 @@ export const keyOf = ({ host, id }: Pick<StoredUpload, 'host' | 'id'>): string =
 
 export const uploads = defineCollection<StoredUpload>({
   name: 'links.upload',
+  source: 'none',
   subject: { post: ({ share }) => share },
   schema: storedUpload,
   merge: highest(({ stage }) => stages.indexOf(stage)),
@@ -46,6 +47,7 @@ export const uploads = defineCollection<StoredUpload>({
 /** One record, under the key `host`. */
 export const chosenHost = defineCollection({
   name: 'links.host',
+  source: 'none',
   subject: 'account',
   merge: lastWriter,
   schema: z.object({ url: z.string(), replies: z.boolean(), lifetime: count.nullable() }).nullable(),

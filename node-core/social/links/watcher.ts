@@ -23,6 +23,7 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
   const { clock, records } = context
   const looks = createCache<number>(context, {
     name: 'links.looked',
+    source: 'none',
     subject: 'none',
     time: (time) => time,
     limits: () => ({ items: 10_000, bytes: Infinity }),

@@ -44,6 +44,7 @@ export function createMembership(
   const exclusive = createLocks()
   const stored = createCache<Stored>(context, {
     name: 'reconcile.return',
+    source: 'none',
     subject: 'circle',
     time: () => clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),

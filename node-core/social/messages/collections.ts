@@ -13,6 +13,7 @@ import { content, departedId, type Roster, roster } from './wire.ts'
 export type { StoredChat }
 export const chatRecords = defineCollection({
   name: 'chats.chat',
+  source: 'none',
   subject: { chat: 'key', messages: 'key' },
   schema: chatSchema,
   merge: chatRule,
@@ -63,6 +64,7 @@ export const isListed = ({ change, hidden }: StoredMessage): boolean => !change 
 export const unlistedGroup = (chat: string): string => `${chat} unlisted`
 export const messageRecords = defineCollection({
   name: 'chats.message',
+  source: 'none',
   subject: { chat: ({ chat }) => chat, messages: ({ chat }) => chat },
   schema: messageSchema,
   group: (message) => (isListed(message) ? message.chat : unlistedGroup(message.chat)),
@@ -76,10 +78,22 @@ export const messageRecords = defineCollection({
 })
 
 /** By `numbersKey`: the numbers of a sender's messages that were ever stored, also the account's own. They outlive the messages. */
-export const numberRecords = defineCollection({ name: 'chats.numbers', subject: 'none', schema: numbers, merge: union })
+export const numberRecords = defineCollection({
+  name: 'chats.numbers',
+  source: 'none',
+  subject: 'none',
+  schema: numbers,
+  merge: union,
+})
 export const numbersKey = (chat: string, sender: Did): string => `${chat} ${sender}`
 /** By `ownKey`: the id of an own message. */
-export const ownRecords = defineCollection({ name: 'chats.own', subject: 'none', schema: z.string(), merge: lastWriter })
+export const ownRecords = defineCollection({
+  name: 'chats.own',
+  source: 'none',
+  subject: 'none',
+  schema: z.string(),
+  merge: lastWriter,
+})
 export const ownKey = (chat: string, series: string, number: number): string => `${chat} ${series} ${number}`
 
 const reference = z.object({ chat: z.string(), time, order: time.optional() })
@@ -87,6 +101,7 @@ const byChat = { schema: reference, group: (one: { chat: string }) => one.chat, 
 /** By message id. */
 export const unreadRecords = defineCollection<z.output<typeof reference>>({
   name: 'chats.unread',
+  source: 'none',
   subject: { chat: ({ chat }) => chat },
   ...byChat,
   merge: lastWriter,
@@ -94,6 +109,7 @@ export const unreadRecords = defineCollection<z.output<typeof reference>>({
 /** By message id: messages whose files are still with their sender. */
 export const fetchRecords = defineCollection<z.output<typeof reference>>({
   name: 'chats.fetch',
+  source: 'none',
   subject: { chat: ({ chat }) => chat },
   ...byChat,
   merge: lastWriter,
@@ -101,6 +117,7 @@ export const fetchRecords = defineCollection<z.output<typeof reference>>({
 /** By chat id: orders the list of chats. */
 export const activityRecords = defineCollection({
   name: 'chats.activity',
+  source: 'none',
   subject: { chat: 'key' },
   schema: time,
   sort: (at) => at,
@@ -109,6 +126,7 @@ export const activityRecords = defineCollection({
 /** By chat id: work that is left for the home node. */
 export const dueRecords = defineCollection({
   name: 'chats.due',
+  source: 'none',
   subject: { chat: 'key' },
   schema: z.boolean(),
   merge: lastWriter,
@@ -116,6 +134,7 @@ export const dueRecords = defineCollection({
 /** By DID. */
 export const verifiedRecords = defineCollection({
   name: 'chats.verified',
+  source: 'none',
   subject: { person: 'key' },
   schema: z.boolean(),
   merge: both,
@@ -124,6 +143,7 @@ export const verifiedRecords = defineCollection({
 /** Own messages that are not yet encrypted for a member. They are in the log, so a new home node carries on. */
 export const unsentRecords = defineCollection({
   name: 'chats.unsent',
+  source: 'none',
   subject: { chat: ({ chat }) => chat, messages: ({ chat }) => chat },
   schema: reference.extend({ message: z.string(), to: did, isDeletion: z.boolean().optional() }),
   group: ({ chat, to }) => unsentGroup(chat, to),
@@ -145,6 +165,7 @@ const holderSchema = z.object({
 export type Holder = z.output<typeof holderSchema>
 export const holderRecords = defineCollection<Holder>({
   name: 'chats.holder',
+  source: 'none',
   subject: { chat: 'key' },
   schema: holderSchema,
   merge: (older, newer) => ({

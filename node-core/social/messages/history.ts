@@ -53,6 +53,7 @@ export function createHistory(deps: MessagesDeps) {
   // `hold` enforces the limits by refusing, because an eviction would leave the request's session behind.
   const held = createSharedCache<Request>(deps.context, {
     name: 'chats.request',
+    source: 'none',
     subject: { chat: 'key', messages: 'key', requests: 'any' },
     keyOf: ({ chat }) => chat.id,
     time: ({ time }) => time,

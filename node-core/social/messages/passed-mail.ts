@@ -28,6 +28,7 @@ export type PassedMail = ReturnType<typeof createPassedMail>
 export function createPassedMail({ context, delivery }: MessagesDeps) {
   const cache = createSharedCache<Passed>(context, {
     name: 'chats.passed',
+    source: 'in transit',
     subject: 'chat',
     time: () => context.clock.now(),
     groups: (passed) => [passed.from, ...(isContent(passed) ? [passed.body.chat] : [])],

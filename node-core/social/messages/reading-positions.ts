@@ -14,6 +14,7 @@ export function positionHandlers(
 ): Pick<Handlers<typeof chats>, 'chats.position' | 'chats.set-position'> {
   const stored = createCache<{ index: number; above: number; time: number }>(context, {
     name: 'chat.position',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: 200, bytes: Infinity }),

@@ -24,6 +24,7 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
   const takedowns = createTakedowns(deps)
   const reports = createCache<Report>(deps.context, {
     name: 'people.report',
+    source: 'post',
     subject: 'requests',
     time: ({ time }) => time,
     groups: ({ from }) => [sourceOf(from.id)],

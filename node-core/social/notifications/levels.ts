@@ -7,6 +7,7 @@ import type { Notice, Notifications } from './types.ts'
 
 const chosenLevels = defineCollection({
   name: 'notifications.level',
+  source: 'none',
   subject: { chat: 'key', circle: 'key' },
   schema: notificationLevel,
   merge: lastWriter,

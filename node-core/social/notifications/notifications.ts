@@ -35,6 +35,7 @@ export function createNotifications(
   const { clock, pubsub, reader } = context
   const stored = createSharedCache<StoredNotice>(context, {
     name: 'notifications.item',
+    source: 'post',
     // The feed lists a post as news when it gets a reply.
     subject: { notifications: 'any', timeline: ({ kind }) => kind === 'reply' || kind === 'mention' },
     time: ({ time }) => time,
@@ -46,6 +47,7 @@ export function createNotifications(
   })
   const markers = createSharedCache<number>(context, {
     name: 'notifications.read',
+    source: 'none',
     subject: 'notifications',
     isMinor: true,
     time: (time) => time,

@@ -8,6 +8,7 @@ import type { OwnProfile } from './types.ts'
 export const SELF = 'self'
 export const ownProfile = defineCollection<OwnProfile>({
   name: 'people.profile',
+  source: 'none',
   subject: 'person',
   schema: z.object({
     handle: z.string(),
@@ -34,6 +35,7 @@ export const ownProfile = defineCollection<OwnProfile>({
 // The collections below are keyed by actor id. `follow` is the id of the follow message.
 export const following = defineCollection({
   name: 'people.following',
+  source: 'none',
   // The feed lists the stored posts of whoever is followed.
   subject: { person: 'key', timeline: 'any' },
   schema: z.object({
@@ -49,6 +51,7 @@ export const following = defineCollection({
 /** `isInvited`: they followed already when they were sent the answer to an invite. */
 export const followers = defineCollection({
   name: 'people.follower',
+  source: 'none',
   subject: { person: 'key' },
   schema: z.object({ follow: z.string(), isInvited: z.boolean().optional() }),
   merge: lastWriter,
@@ -60,19 +63,28 @@ export const followers = defineCollection({
  */
 export const removedFollowers = defineCollection({
   name: 'people.removed-follower',
+  source: 'none',
   subject: { person: 'key' },
   schema: z.string(),
   merge: lastWriter,
 })
-export const muted = defineCollection({ name: 'people.muted', subject: 'everything', schema: z.literal(true), merge: lastWriter })
+export const muted = defineCollection({
+  name: 'people.muted',
+  source: 'none',
+  subject: 'everything',
+  schema: z.literal(true),
+  merge: lastWriter,
+})
 export const blocked = defineCollection({
   name: 'people.blocked',
+  source: 'none',
   subject: 'everything',
   schema: z.literal(true),
   merge: lastWriter,
 })
 export const trusted = defineCollection({
   name: 'people.trusted',
+  source: 'none',
   subject: { person: 'key' },
   schema: z.literal(true),
   merge: lastWriter,
@@ -83,6 +95,7 @@ const knownProfile = remoteProfile.extend({ host: z.string().optional() })
 /** Profiles of people whom other records name, so that the account's other nodes can show them. */
 export const keptProfiles = defineCollection({
   name: 'people.known',
+  source: 'none',
   subject: { person: 'key' },
   schema: z.object({ profile: knownProfile.optional() }),
   merge: lastWriter,

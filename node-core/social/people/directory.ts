@@ -50,6 +50,7 @@ export function createDirectory(
   const { records, clock } = context
   const seen = createSharedCache<Seen>(context, {
     name: 'people.seen',
+    source: 'none',
     // Most writes only note when a profile was seen, so `remember` announces the person.
     subject: 'none',
     keyOf: ({ id }) => id,

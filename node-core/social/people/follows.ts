@@ -38,6 +38,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   const exclusive = createLocks()
   const latest = createCache<number>(deps.context, {
     name: 'people.follow-time',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 10_000, bytes: Infinity }),

@@ -31,6 +31,7 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
   const { delivery } = deps
   const files = createCache<Media & { time: number }>(deps.context, {
     name: 'people.media',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: 5000, bytes: 128 * 1024 * 1024, age: 14 * DAY }),

@@ -22,6 +22,7 @@ type Statement = z.output<typeof relationStatement.schema>
 /** Contacts' signed statements by relation and signer, kept to return after they lose their data. */
 const keptStatements = defineCollection({
   name: 'people.statement',
+  source: 'none',
   subject: 'none',
   schema: z.custom<Uint8Array>((value) => value instanceof Uint8Array),
   merge: lastWriter,

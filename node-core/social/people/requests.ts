@@ -31,6 +31,7 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
   const { notifications } = deps
   const held = createSharedCache<Held>(deps.context, {
     name: 'people.request',
+    source: 'post',
     subject: { person: ({ from }) => from, requests: 'any' },
     keyOf: ({ id }) => id,
     time: ({ time }) => time,

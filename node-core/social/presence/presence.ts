@@ -35,6 +35,7 @@ const settingsSchema = z.object({ circles: z.array(z.string()), invisible: z.boo
 type Settings = z.output<typeof settingsSchema>
 const settings = defineCollection({
   name: 'presence.settings',
+  source: 'none',
   subject: 'account',
   schema: settingsSchema,
   merge: (a, b) => ({ circles: a.circles.filter((id) => b.circles.includes(id)), invisible: a.invisible || b.invisible }),

@@ -28,6 +28,7 @@ export interface ProjectLinks {
 /** By conversation id: those that the user has skipped or shared. */
 export const answeredOffers = defineCollection({
   name: 'projects.offer',
+  source: 'none',
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,

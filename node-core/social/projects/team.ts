@@ -15,6 +15,7 @@ export function createTeam(
 ): Feature<typeof team> {
   const seen = createCache<number>(context, {
     name: 'projects.seen',
+    source: 'none',
     subject: 'seen',
     time: (time) => time,
     limits: () => ({ items: 1000, bytes: Infinity }),

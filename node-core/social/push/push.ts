@@ -69,12 +69,14 @@ export function createPush(
   const mayPush = createRateLimiter(clock, PUSHES_PER_HOUR)
   const subscriptions = createCache<Subscription>(context, {
     name: 'push.subscription',
+    source: 'none',
     subject: 'none',
     time: ({ created }) => created,
     limits: () => ({ items: MAX_SUBSCRIPTIONS, bytes: Infinity }),
   })
   const vapidKeys = createCache<{ publicKey: string; privateKey: string }>(context, {
     name: 'push.key',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 1, bytes: Infinity }),

@@ -48,6 +48,7 @@ export function createAnswering(
   /** Only a contact's latest summary is kept. */
   const waiting = createCache<Waiting>(context, {
     name: 'reconcile.summary',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => limits,

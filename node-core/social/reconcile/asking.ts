@@ -63,6 +63,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
   const { delivery, exchange, live, problems, tasks } = deps
   const stored = createCache<Question>(context, {
     name: 'reconcile.question',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => limits,

@@ -19,6 +19,7 @@ export function createPostCredentials(
 ): (account: Did, post: IndexedPost) => Promise<Position[] | undefined> {
   const cache = createCache<{ stamp: string; positions: Position[] }>(context, {
     name: 'search.post-credentials',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => ({ items: 100_000, bytes: 32 * 1024 * 1024 }),

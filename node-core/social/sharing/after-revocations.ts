@@ -10,7 +10,13 @@ import type { Delivery } from '../../network/delivery/index.ts'
 
 const RECORDS_PER_PAGE = 50
 /** By collection: the revocations and kept changes after which it was last gone through. */
-const finished = defineCollection({ name: 'sharing.signed-again', subject: 'none', schema: z.string(), merge: lastWriter })
+const finished = defineCollection({
+  name: 'sharing.signed-again',
+  source: 'none',
+  subject: 'none',
+  schema: z.string(),
+  merge: lastWriter,
+})
 
 const selectRevoked = `SELECT count(*) AS devices, coalesce(sum(kept), 0) AS kept FROM device d WHERE account = ? AND cut IS NOT NULL
   AND EXISTS (SELECT 1 FROM record r WHERE r.account = d.account AND r.collection = ?)`

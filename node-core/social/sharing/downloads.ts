@@ -36,6 +36,7 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
   const prefetching = createLock()
   const awaited = createCache<{ id: string; author: string }>(context, {
     name: 'sharing.download',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => awaitedLimits,

@@ -14,7 +14,13 @@ import { progresses } from './store.ts'
 
 const SHARES_PER_PAGE = 50
 /** Present once every share has been looked at. */
-const finished = defineCollection({ name: 'sharing.earlier-signed', subject: 'none', schema: z.literal(true), merge: lastWriter })
+const finished = defineCollection({
+  name: 'sharing.earlier-signed',
+  source: 'none',
+  subject: 'none',
+  schema: z.literal(true),
+  merge: lastWriter,
+})
 
 export function signEarlierShares(deps: SharingDeps): FeatureHooks {
   const { records, scheduler } = deps.context

@@ -22,6 +22,7 @@ export type IncompleteShares = Cache<Incomplete>
 export const createIncompleteShares = (context: ContextWith<'clock' | 'storage'>): IncompleteShares =>
   createCache(context, {
     name: 'sharing.incomplete',
+    source: 'post',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => incompleteLimits,

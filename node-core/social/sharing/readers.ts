@@ -16,6 +16,7 @@ export interface Readers {
 export function createReaders(context: ContextWith<'clock' | 'storage'>): Readers {
   const cache = createCache<{ post: string; reader: string }>(context, {
     name: 'sharing.reader',
+    source: 'none',
     subject: { post: ({ post }) => post },
     time: () => context.clock.now(),
     groups: ({ post }) => [post],

@@ -129,6 +129,7 @@ export const quoteGroup = (post: string): string => `quote ${post}`
 
 export const shares = defineCollection<StoredShare>({
   name: 'sharing.share',
+  source: 'none',
   subject: { post: 'key', shares: 'any' },
   schema: storedShare,
   sort: ({ created }) => created,
@@ -143,6 +144,7 @@ export const shares = defineCollection<StoredShare>({
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */
 export const datedChanges = defineCollection({
   name: 'sharing.dated',
+  source: 'none',
   subject: 'none',
   schema: time,
   sort: (at) => at,
@@ -152,6 +154,7 @@ export const datedChanges = defineCollection({
 /** Shares that the home node must look at, and when. */
 export const dueShares = defineCollection({
   name: 'sharing.due',
+  source: 'none',
   subject: { post: ({ share }) => share },
   schema: z.object({ share: postId, at: time }),
   sort: ({ at }) => at,
@@ -198,6 +201,7 @@ function mergeProgress(older: Progress, newer: Progress): Progress {
 
 export const progresses = defineCollection<Progress>({
   name: 'sharing.progress',
+  source: 'none',
   subject: { post: 'key' },
   schema: progress,
   sort: ({ published }) => published ?? 0,
@@ -208,6 +212,7 @@ export const progresses = defineCollection<Progress>({
 /** One page of a share's recipients, each with the circle and permissions of their copy (`rightsOf`). */
 export const sentPages = defineCollection({
   name: 'sharing.sent',
+  source: 'none',
   subject: { post: ({ share }) => share },
   schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),
   group: ({ share }) => share,
@@ -215,16 +220,24 @@ export const sentPages = defineCollection({
 })
 
 /** By circle id: the epoch that shares were last brought up to date with. */
-export const seenEpochs = defineCollection({ name: 'sharing.epoch', subject: 'none', schema: z.string(), merge: lastWriter })
+export const seenEpochs = defineCollection({
+  name: 'sharing.epoch',
+  source: 'none',
+  subject: 'none',
+  schema: z.string(),
+  merge: lastWriter,
+})
 /** One record: the members of circles who were blocked when shares were last brought up to date. */
 export const seenBlocks = defineCollection({
   name: 'sharing.blocks',
+  source: 'none',
   subject: 'none',
   schema: z.array(z.string()),
   merge: lastWriter,
 })
 export const viewCounts = defineCollection<number>({
   name: 'sharing.views',
+  source: 'none',
   subject: { post: 'key' },
   schema: count,
   merge: Math.max,
@@ -233,6 +246,7 @@ export const viewCounts = defineCollection<number>({
 /** One stakeholder's signed answers about one share, oldest first. */
 export const consentHistories = defineCollection({
   name: 'sharing.consent',
+  source: 'none',
   subject: { post: ({ share }) => share },
   schema: z.object({
     share: postId,
@@ -251,6 +265,7 @@ const receivedRequest = consentAskBody.extend({ id: postId, from: did, time, ans
 export type ReceivedRequest = z.output<typeof receivedRequest>
 export const consentRequests = defineCollection({
   name: 'sharing.request',
+  source: 'post',
   subject: 'requests',
   schema: receivedRequest,
   merge: lastWriter,
@@ -259,6 +274,7 @@ export const consentRequests = defineCollection({
 /** Keeps the package of an accepted private post, by post id. */
 export const keptPackages = defineCollection({
   name: 'sharing.package',
+  source: 'post',
   subject: { post: 'key' },
   schema: blobId,
   blobs: (blob) => [blob],

@@ -6,6 +6,7 @@ import type { SharingDeps } from './deps.ts'
 
 const redactedWords = defineCollection<string[]>({
   name: 'sharing.words',
+  source: 'none',
   subject: 'account',
   schema: z.array(z.string()),
   merge: (older, newer) => [...new Set([...older, ...newer])],
@@ -21,6 +22,7 @@ export const setWords = ({ context }: SharingDeps, account: Did, words: readonly
 
 const hidingPersonal = defineCollection<boolean>({
   name: 'sharing.hide-personal',
+  source: 'none',
   subject: 'account',
   schema: z.boolean(),
   merge: either,

@@ -40,6 +40,7 @@ export function createNameReader(context: ContextWith<'clock' | 'storage'>, mode
   // Only positions and scores are stored, so a deleted conversation leaves no name here.
   const cache = createCache<ScoredWord[]>(context, {
     name: 'redaction.scored-words',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: 16 * 1024 * 1024 }),

@@ -51,6 +51,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
   /** How many of a list's answers were uploaded for a recipient. An upload resumes there after a restart, a retry or an edit. */
   const uploaded = createCache<{ count: number; time: number }>(context, {
     name: 'delivery.uploaded',
+    source: 'none',
     subject: 'none',
     time: ({ time }) => time,
     limits: () => ({ items: 50_000, bytes: Infinity, age: relayRetention.largeMail }),

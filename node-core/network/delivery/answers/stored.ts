@@ -30,6 +30,7 @@ export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>
   const time = (): number => context.clock.now()
   const answers = createCache<Stored>(context, {
     name: 'delivery.answer',
+    source: 'in transit',
     subject: 'none',
     time,
     // The key as a group lets `missing` count an answer without decrypting it.
@@ -39,6 +40,7 @@ export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>
   })
   const asked = createCache<Asked>(context, {
     name: 'delivery.asked',
+    source: 'none',
     subject: 'none',
     time,
     limits: () => ({ items: 10_000, bytes: Infinity, age: 30 * DAY }),

@@ -21,6 +21,7 @@ export type Charge = (account: Did, who: Did, bytes: number, kind?: 'file') => P
 export function createUploadLimit(context: ContextWith<'clock' | 'storage'>, contacts: Contacts): Charge {
   const days = createCache<{ start: number; bytes: number }>(context, {
     name: 'delivery.upload-day',
+    source: 'none',
     subject: 'none',
     time: ({ start }) => start,
     limits: () => ({ items: 50_000, bytes: Infinity, age: DAY }),

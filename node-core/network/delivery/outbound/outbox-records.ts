@@ -23,6 +23,7 @@ const messageSchema = z.object({
 export type Message = z.infer<typeof messageSchema>
 export const outboxMessages = defineCollection({
   name: 'delivery.outbox',
+  source: 'in transit',
   subject: { delivery: ({ tracked = false }) => tracked },
   schema: messageSchema,
   group: ({ id }) => id,
@@ -33,6 +34,7 @@ export const outboxMessages = defineCollection({
 /** By the key of a tracked message, while it has failed for a recipient, awaits a receipt or is overdue. */
 export const outcomes = defineCollection({
   name: 'delivery.outcome',
+  source: 'none',
   subject: 'delivery',
   schema: z.object({
     id: z.string(),
@@ -49,6 +51,7 @@ export const outcomes = defineCollection({
 /** By the key of a counted message: the recipients who have confirmed it. It outlives the message. */
 export const confirmations = defineCollection({
   name: 'delivery.confirmed',
+  source: 'none',
   subject: 'delivery',
   schema: z.object({ id: z.string(), by: z.array(z.string()) }),
   group: ({ id }) => id,

@@ -14,6 +14,7 @@ export const bytesUpTo = (length: number): z.ZodType<Uint8Array> =>
 /** The owner's key for one epoch, by circle. `issued` counts the members who were sent their credential. */
 export const issuers = defineCollection({
   name: 'circles.issuer',
+  source: 'none',
   subject: { circle: 'key' },
   schema: z.object({ epoch: circleId, secretKey: bytesUpTo(32), publicKey: bytesUpTo(96), issued: count }),
   merge: lastWriter,
@@ -23,6 +24,7 @@ const credential = z.object({ epoch: circleId, number: count, publicKey: bytesUp
 /** The account's newest credential, by circle. */
 export const credentials = defineCollection({
   name: 'circles.credential',
+  source: 'none',
   subject: { circle: 'key' },
   schema: credential,
   merge: highest(({ number }) => number),
@@ -34,6 +36,7 @@ export type Post = z.output<typeof post>
 const deletedIn = (circle: string): string => `${circle}/deleted`
 export const posts = defineCollection({
   name: 'circles.anonymous-post',
+  source: 'none',
   subject: { circle: ({ circle }) => circle },
   schema: post.extend({
     circle: circleId,

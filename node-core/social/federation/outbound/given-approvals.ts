@@ -39,6 +39,7 @@ export function createGivenApprovals(deps: BridgeDeps): GivenApprovals {
   const { clock, records } = deps.context
   const given = createCache<z.output<typeof givenApproval>>(deps.context, {
     name: 'federation.given-approvals',
+    source: 'none',
     subject: 'none',
     time: () => clock.now(),
     groups: ({ post, actor }) => [`${post} ${hostOf(actor)}`, actor],

@@ -43,6 +43,7 @@ export function createAdditions({ context, delivery }: AdditionsDeps, read: Read
   const time = (): number => context.clock.now()
   const received = createCache<{ id: string; sealed: Uint8Array }>(context, {
     name: 'sharing.addition',
+    source: 'post',
     subject: 'none',
     time,
     groups: ({ id }) => [id],
@@ -50,6 +51,7 @@ export function createAdditions({ context, delivery }: AdditionsDeps, read: Read
   })
   const support = createCache<{ knows: boolean; asked: number }>(context, {
     name: 'sharing.knows-additions',
+    source: 'none',
     subject: 'none',
     time,
     limits: () => ({ items: 5000, bytes: Infinity }),

@@ -31,6 +31,7 @@ const followed = followingState.extend({ node: z.string(), onDisk: z.boolean() }
 type Followed = z.output<typeof followed>
 const followedShares = defineCollection({
   name: 'sharing.following',
+  source: 'none',
   subject: { post: 'key', shares: 'any' },
   schema: followed,
   // A device that withdrew the permission to send automatically must not lose to the watching node's bookkeeping.

@@ -13,6 +13,7 @@ export type Unchanged = ReturnType<typeof createUnchanged>
 export function createUnchanged(context: ContextWith<'clock' | 'storage'>) {
   const cache = createCache<{ version: string; totals: Totals }>(context, {
     name: 'sharing.unchanged',
+    source: 'none',
     subject: 'none',
     time: () => context.clock.now(),
     limits: () => ({ items: 10_000, bytes: 8 * 1024 * 1024 }),

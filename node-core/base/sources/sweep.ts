@@ -1,0 +1,107 @@
+/**
+ * Erases the text that was copied from deleted conversations. A sweep compares what is stored with what is deleted, and keeps no
+ * state. So the next one finishes a sweep that was interrupted, and handles copies that another computer made meanwhile.
+ */
+import type { Did } from '../../contract/ids.ts'
+import { withAllowance } from '../allowance.ts'
+import type { Cache } from '../cache/index.ts'
+import type { ContextWith, FeatureHooks } from '../feature.ts'
+import { type Collection, changes, declaredCollections } from '../records/index.ts'
+import { copiesIn } from './record-copies.ts'
+import { type ErasingRule, isErasing } from './rule.ts'
+
+/** Those of `conversations` that are deleted. */
+export type DeletedAmong = (account: Did, conversations: readonly string[]) => Promise<ReadonlySet<string>>
+type Eraser = (account: Did) => Promise<void>
+
+export interface Sweep extends FeatureHooks {
+  /** Adds a cache whose `source` has `withoutText`. Such collections are found without being added. */
+  addCache<T>(cache: Cache<T>, keyOf: (value: T) => string): void
+  /** Adds a table of a feature's own. */
+  add(erase: Eraser): void
+  /** Runs the sweeps that are due, and waits for them. */
+  finish(): Promise<void>
+}
+interface SweepDeps {
+  deletedAmong: DeletedAmong
+  /** Differs after each deletion. Undefined if nothing is deleted, and during a rebuild, when everything looks absent. */
+  lastDeletion(account: number): Promise<number | undefined>
+}
+
+/** Lets the deletions of a selection share a sweep. */
+const DELAY_MS = 2000
+const VALUES_PER_STEP = 200
+
+export function createSweep(
+  context: ContextWith<'accounts' | 'onCommit' | 'records' | 'scheduler'>,
+  { deletedAmong, lastDeletion }: SweepDeps,
+): Sweep {
+  const tasks = context.scheduler.scope('erasing copies of deleted conversations')
+  const erasers: Eraser[] = []
+  /** By account: the deletion after which `erasers` last ran. */
+  const swept = new Map<Did, number>()
+  const collections = () => declaredCollections.filter(({ source }) => isErasing(source))
+
+  async function sweepRecords<T>(account: Did, collection: Collection<T>, rule: ErasingRule<T>): Promise<void> {
+    const records = context.records(account)
+    const copies = (await copiesIn(records, collection)).filter(({ isErasable }) => isErasable)
+    const deleted = await deletedAmong(
+      account,
+      copies.flatMap(({ sources = [] }) => sources),
+    )
+    const due = copies.filter(({ sources }) => sources?.some((id) => deleted.has(id)))
+    while (due.length > 0)
+      await records.update(async (batch) => {
+        for (const { key } of due.splice(0, VALUES_PER_STEP)) {
+          const value = await batch.get(collection, key)
+          if (value !== undefined) batch.put(collection, key, rule.withoutText(value))
+        }
+      })
+  }
+
+  async function sweepCache<T>(account: Did, cache: Cache<T>, rule: ErasingRule<T>, keyOf: (value: T) => string): Promise<void> {
+    for (let cursor: string | undefined | null; cursor !== null; ) {
+      const { items, next } = await cache.list(account, { cursor, limit: VALUES_PER_STEP })
+      const erasable = items.filter((value) => rule.withoutText(value) !== value)
+      const deleted = await deletedAmong(
+        account,
+        erasable.flatMap((value) => rule.conversations(value) ?? []),
+      )
+      for (const value of erasable)
+        if (rule.conversations(value)?.some((id) => deleted.has(id)))
+          await cache.put(account, keyOf(value), rule.withoutText(value))
+      cursor = next
+    }
+  }
+
+  async function sweep({ id, did }: { id: number; did: Did }): Promise<void> {
+    const last = context.accounts().some((open) => open.did === did) ? await lastDeletion(id) : undefined
+    if (last === undefined) return
+    for (const erase of swept.get(did) === last ? [] : erasers) await erase(did)
+    swept.set(did, last)
+    for (const collection of collections())
+      if (isErasing(collection.source)) await sweepRecords(did, collection, collection.source)
+  }
+  const wake = (account: { id: number; did: Did }): void =>
+    tasks.soon(account.did, DELAY_MS, () => withAllowance('protective', () => sweep(account)))
+
+  context.onCommit((id, contentOnly, records) => {
+    const account = !contentOnly && changes(records, collections()) && context.accounts().find((open) => open.id === id)
+    if (account) wake(account)
+  })
+
+  return {
+    add: (erase) => void erasers.push(erase),
+    addCache(cache, keyOf) {
+      const { source } = cache
+      if (isErasing(source)) erasers.push((account) => sweepCache(account, cache, source, keyOf))
+    },
+    finish: tasks.idle,
+    openAccount: wake,
+    closeAccount({ did }) {
+      tasks.cancel(did)
+      swept.delete(did)
+    },
+    stop: tasks.stop,
+  }
+}
