@@ -17,8 +17,8 @@ export function quotableText(unit: Quotable): string {
   return step?.kind === 'shell' ? step.command : (unit.code ?? unit.text)
 }
 
-/** What rendering removes or adds: spaces, Markdown's marks, link targets, list numbers and the signs of a diff. */
-const markup = /\]\([^()\s]{0,2000}(?: "[^"\n]{0,1000}")?\)|^[ \t]{0,20}\d{1,9}[.)] |[\s*_`~#>|[\]\\+@⋯-]/gm
+/** What rendering removes or adds: spaces, Markdown's marks, formatting tags, link targets, list numbers and the signs of a diff. */
+const markup = /<\/?[a-z]{1,6}>|\]\([^()\s]{0,2000}(?: "[^"\n]{0,1000}")?\)|^[ \t]{0,20}\d{1,9}[.)] |[\s*_`~#>|[\]\\+@⋯-]/gm
 
 /** The text without `ignored`, and the place in `text` of each character that is left. */
 function skeletonOf(text: string, ignored: RegExp): { skeleton: string; places: number[] } {

@@ -19,7 +19,7 @@ describe('stripping Markdown from a search snippet', () => {
     ['![a cat](cat.png)', 'a cat'],
     ['| a | b |\n|---|:-:|\n| 1 | 2 |', 'a · b ·\n1 · 2'],
     ['day | 4 km |\n| Sunday | 6', 'day · 4 km ·\nSunday · 6'],
-    ['重要な**点**です', '重要な**点**です'],
+    ['重要な**点**です', '重要な点です'],
   ])('converts the Markdown %j to the plain text %j', (text, expected) => {
     expect(plain(text)).toBe(expected)
   })

@@ -1,4 +1,5 @@
 /** Strips Markdown syntax from snippets. */
+import { inlineTags, spacedLetter, unspaced } from './markdown-spans.ts'
 
 export interface Snippet {
   readonly text: string
@@ -26,6 +27,11 @@ const syntaxPatterns: readonly RegExp[] = [
   /(?<![\p{L}\p{N}*~])(?:\*\*\*|\*\*|~~)(?=[\p{L}\p{N}"'“„«([`¿¡])/gu,
   /(?<=[\p{L}\p{N}"'”“»)\]`.,:;!?…%])(?:\*\*\*|\*\*|~~)(?![\p{L}\p{N}*~])/gu,
   /(?<![\p{L}\p{N}*\\])\*(?=[\p{L}\p{N}"'“([][^*\n]*[\p{L}\p{N}"'”)\].,:;!?]\*(?![\p{L}\p{N}*]))|(?<=(?<![\p{L}\p{N}*\\])\*[\p{L}\p{N}"'“([][^*\n]*[\p{L}\p{N}"'”)\].,:;!?])\*(?![\p{L}\p{N}*])/gu,
+  // The same beside a script without spaces, and bold text with any marks at its ends
+  new RegExp(String.raw`(?<=[${unspaced}])(?:\*{2,3}|~~)(?![*~])|(?<![*~])(?:\*{2,3}|~~)(?=[${unspaced}])`, 'gu'),
+  new RegExp(String.raw`(?<!${spacedLetter}|\*)\*\*([^\s*](?:[^*\n]{0,300}[^\s*])?)\*\*(?!\*)`, 'gu'),
+  // Formatting tags
+  new RegExp(`<(?:${inlineTags})>([^<>\\n]{1,300})</(?:${inlineTags})>`, 'gi'),
   // Inline code
   /(?<!`)`([^`\n]{1,200})`(?!`)/g,
 ]
@@ -42,7 +48,7 @@ export function stripMarkdown({ text, marks }: Snippet): Snippet {
   }
   for (const sign of syntaxPatterns)
     for (const { 0: whole, 1: kept, index } of text.matchAll(sign)) {
-      const from = kept === undefined ? -1 : index + whole.indexOf(kept)
+      const from = kept === undefined ? -1 : index + whole.indexOf(kept, whole.startsWith('<') ? whole.indexOf('>') : 0)
       if (kept === undefined) take(index, index + whole.length)
       // Remove both delimiters or neither.
       else if (

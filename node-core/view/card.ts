@@ -3,10 +3,10 @@ import { AppWindow, EyeOff, File, FileCode2, FileText, Image, Sparkles, Workflow
 import { createElement as h, type ReactNode, useId } from 'react'
 import type { Card } from '../contract/social/card.ts'
 import type { PostResult, PostUnit } from '../contract/social/post.ts'
+import { dirOf, textDirection } from '../text/direction.ts'
 import { withChips } from './hidden-detail.ts'
 import { useKit, useText } from './kit.ts'
 import { Drawing } from './made/result.ts'
-import { directionOf } from './markdown/direction.ts'
 import { Markdown } from './markdown/markdown.ts'
 
 export interface CardProps {
@@ -75,15 +75,15 @@ export function CardView({ card, link, hashtags, media, action, children }: Card
       h(
         'div',
         { className: 'v-card-box' },
-        title && h(link ? 'h2' : 'p', { className: 'v-card-title', dir: 'auto' }, linked(withChips(title))),
-        question && h('p', { className: 'v-card-question', dir: 'auto' }, withChips(question)),
+        title && h(link ? 'h2' : 'p', { className: 'v-card-title', dir: dirOf(title) }, linked(withChips(title))),
+        question && h('p', { className: 'v-card-question', dir: dirOf(question) }, withChips(question)),
         highlight?.prompt && h('p', { className: 'v-card-question' }, text('content.speaker.user')),
         highlight?.result && h(ResultName, { result: highlight.result, postTitle: card.title }),
         shown && h('div', { className: 'v-card-media' }, shown),
         passage &&
           h(
             'div',
-            { className: 'v-card-highlight', dir: directionOf({ type: 'text', value: passage }) },
+            { className: 'v-card-highlight', dir: textDirection(passage) },
             h(Guard, { fallback: passage }, h(Markdown, { text: passage, id: `${id} highlight` })),
           ),
         highlight?.more ? h('p', { className: 'v-card-more' }, text('content.card.more', { count: highlight.more })) : null,

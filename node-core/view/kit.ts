@@ -7,6 +7,7 @@ import { useIntl } from 'react-intl'
 import type { Run } from './code/runs.ts'
 import type { SvgImage } from './made/svg.ts'
 import type { parseMarkdown } from './markdown/parse.ts'
+import { texOf } from './markdown/tex.ts'
 import type english from './messages/en.json'
 import type { Unit } from './unit.ts'
 
@@ -82,7 +83,7 @@ export function useKit(): Kit {
 }
 
 export const Code = (props: CodeProps): ReactNode => h(useKit().Code, props)
-export const Formula = (props: FormulaProps): ReactNode => h(useKit().Formula, props)
+export const Formula = (props: FormulaProps): ReactNode => h(useKit().Formula, { ...props, source: texOf(props.source) })
 export const Footnote = (props: FootnoteProps): ReactNode => h(useKit().Footnote, props)
 export const TableBox = (props: TableProps): ReactNode => h(useKit().TableBox, props)
 

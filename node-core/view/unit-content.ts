@@ -1,5 +1,6 @@
 import { Brain, Puzzle } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode } from 'react'
+import { withoutOuterFences } from '../text/markdown-fences.ts'
 import { stepOf } from '../text/tools/steps.ts'
 import { Fold } from './fold.ts'
 import { Formula, useKit, useText } from './kit.ts'
@@ -8,6 +9,7 @@ import { Fenced } from './made/result.ts'
 import { ExternalLink } from './markdown/elements.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { formulaIn } from './markdown/parse.ts'
+import { hasOnlyInlineTags } from './markdown/tidy.ts'
 import { SummaryBlock, summaryBlockOf } from './summary-block.ts'
 import { ToolCall, ToolResult, Value } from './tools/call.ts'
 import { firstLine } from './tools/summary.ts'
@@ -41,7 +43,9 @@ function UnitBody({ unit, around, under, result, steps }: UnitContentProps): Rea
     case 'math':
       return h(Formula, { source: formulaIn(unit.text), display: true })
     case 'html':
-      return rawText(unit.text.trim())
+      return hasOnlyInlineTags(unit.text)
+        ? h(Markdown, { text: unit.text, id, citations: unit.citations })
+        : rawText(unit.text.trim())
     case 'quote':
       return /^\s*>/.test(unit.text) ? h(Markdown, { text: unit.text, id, around }) : quotation(unit)
     case 'reasoning':
@@ -78,7 +82,7 @@ function UnitBody({ unit, around, under, result, steps }: UnitContentProps): Rea
         inside: () => h(Value, { value: unit.data ?? unit.text, id, name: unit.name ?? '' }),
       })
     default:
-      return h(Markdown, { text: unit.text, id, around, citations: unit.citations, under })
+      return h(Markdown, { text: withoutOuterFences(unit), id, around, citations: unit.citations, under })
   }
 }
 

@@ -1,6 +1,8 @@
 /** The parts of every list's rows, in the sidebar, on pages and in dialogs. */
+
 import type { ComponentProps, ElementType, HTMLAttributes, ReactNode } from 'react'
 import { Link } from 'wouter'
+import { dirOf } from '../../node-core/text/direction.ts'
 import { useText } from '../app/language/language.tsx'
 import { DotSeparated } from './dotted.tsx'
 import { Highlighted } from './highlighted.tsx'
@@ -81,7 +83,7 @@ export const RowFacts = (facts: ComponentProps<typeof DotSeparated>) => (
 
 /** A passage with its matches marked. It wraps, because one line would often cut off the match. */
 export const RowSnippet = (snippet: ComponentProps<typeof Highlighted>) => (
-  <span className={css.snippet} dir="auto">
+  <span className={css.snippet} dir={dirOf(snippet.text)}>
     <Highlighted {...snippet} />
   </span>
 )

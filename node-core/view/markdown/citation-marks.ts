@@ -12,6 +12,13 @@ const stray = /[\ufdd0\ufdd1\ufffc]/g
 /** A provider's own citation marker, which is replaced by a number. */
 const marker = /^(?!\ue200\w*entity)[\ue000-\uf8ff\u3010]/
 
+/** The range of the marker that `at` divides, or an empty one. */
+function outsideMarker(text: string, at: number): [start: number, end: number] {
+  const before = /[\ue200【][^\ue200\ue201【】\n]*$/.exec(text.slice(Math.max(0, at - 300), at))?.[0]
+  const after = before && /^[^\ue200\ue201【】\n]*[\ue201】]/.exec(text.slice(at, at + 300))?.[0]
+  return before && after ? [at - before.length, at + after.length] : [at, at]
+}
+
 /** Inserts a marker after each cited passage. */
 export function markCitations(text: string, citations: readonly Citation[] | undefined): string {
   if (!citations?.length) return withoutMarkers(text).replace(stray, '')
@@ -21,7 +28,9 @@ export function markCitations(text: string, citations: readonly Citation[] | und
     .map((citation, index) => ({ ...citation, index }))
     .filter(({ start, end }) => start !== undefined && end !== undefined && end <= text.length)
     .sort((a, b) => (a.end ?? 0) - (b.end ?? 0))
-    .forEach(({ start = 0, end = 0, index }) => {
+    .forEach(({ index, ...range }) => {
+      // A number within a marker would keep it from being removed.
+      const [start, end] = [outsideMarker(text, range.start ?? 0)[0], outsideMarker(text, range.end ?? 0)[1]]
       const passage = text.slice(Math.max(from, start), end)
       const before = marker.test(passage) ? Math.max(from, start) : end
       if (before > from) marked += text.slice(from, before).replace(stray, '')

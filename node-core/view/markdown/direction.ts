@@ -1,13 +1,17 @@
-/** Text direction for blocks where `dir="auto"` fails because their children set `dir`. */
+/** The text direction of a block, for `dir`. */
 
 import type { Nodes } from 'mdast'
-import { toString as textOf } from 'mdast-util-to-string'
+import { textDirection } from '../../text/direction.ts'
 
-const letter = /\p{L}/u
-const rightToLeft = /[\p{Script=Arabic}\p{Script=Hebrew}\p{Script=Syriac}\p{Script=Thaana}\p{Script=Nko}\p{Script=Adlam}]/u
+/** Code and formulas say nothing about the language around them. */
+const wordsOf = (node: Nodes, depth = 0): string =>
+  node.type === 'text'
+    ? node.value
+    : 'children' in node && depth < 20
+      ? node.children.map((child) => wordsOf(child, depth + 1)).join(' ')
+      : ''
 
-/** Uses the first letter, as browsers do. Undefined without letters. */
-export function directionOf(node: Nodes): 'ltr' | 'rtl' | undefined {
-  const first = letter.exec(textOf(node))?.[0]
-  return first === undefined ? undefined : rightToLeft.test(first) ? 'rtl' : 'ltr'
-}
+/** For a block whose children set `dir`, where `auto` fails. Undefined without letters. */
+export const directionOf = (node: Nodes): 'ltr' | 'rtl' | undefined => textDirection(wordsOf(node))
+
+export const dirFor = (node: Nodes): 'rtl' | 'auto' => (directionOf(node) === 'rtl' ? 'rtl' : 'auto')

@@ -1,6 +1,8 @@
 /** Links, checkboxes and citations in Markdown. */
 import { ImageOff } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode } from 'react'
+import { withoutMarkers } from '../../contract/library/inline-markers.ts'
+import { plainLine } from '../../text/strip-markdown.ts'
 import { Footnote, useText } from '../kit.ts'
 import type { Citation } from './citation-marks.ts'
 import { safeHref } from './links.ts'
@@ -44,12 +46,16 @@ export function Sources({ citations }: { citations: readonly Citation[] }): Reac
   return h('aside', { 'className': 'v-sources', 'aria-label': label }, h('span', null, label), h('ol', null, items))
 }
 
+/** A quote from a web page is Markdown, with each link as a numbered marker. */
+const readableQuote = (quote: string): string =>
+  plainLine(withoutMarkers(quote.replace(/【\d+†([^†【】]*)[^【】]*(?:】|$)/g, '$1')), quote.length)
+
 function Source({ citation: { title, url, quote } }: { citation: Citation }): ReactNode {
   const name = title ?? url ?? ''
   return h(
     Fragment,
     null,
     name && h('span', { dir: 'auto' }, url ? h(ExternalLink, { address: url }, name) : name),
-    quote && h('q', { className: 'v-cited', dir: 'auto' }, quote),
+    quote && h('q', { className: 'v-cited', dir: 'auto' }, readableQuote(quote)),
   )
 }

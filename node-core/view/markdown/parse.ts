@@ -1,18 +1,16 @@
-/** A unit's Markdown as a tree: CommonMark, GFM and formulas. Pure. */
+/** A unit's Markdown as a tree: CommonMark, GFM and formulas, as models write them. Positions are those of the source. Pure. */
 import type { Root } from 'mdast'
 import { fromMarkdown } from 'mdast-util-from-markdown'
 import { gfmFromMarkdown } from 'mdast-util-gfm'
-import { mathFromMarkdown } from 'mdast-util-math'
-import { gfm } from 'micromark-extension-gfm'
-import { math } from 'micromark-extension-math'
-import { formulaText } from './formula.ts'
+import { markdownSyntax } from '../../text/markdown-syntax.ts'
+import { mask } from './mask.ts'
+import { pieceSyntax, piecesToTree } from './pieces.ts'
+import { hasOnlyInlineTags, tidy } from './tidy.ts'
 
 /** Longer text is shown unparsed, because crafted input takes superlinear time. */
 const LONGEST = 60_000
 /** Detects extreme nesting, which takes quadratic time. */
 const deep = /^(?:[ \t]*(?:>|[-*+]|\d{1,9}[.)])){50}/m
-
-const { flow } = math()
 
 /**
  * Parses `text`. Returns undefined if it is too long or too deeply nested.
@@ -21,10 +19,14 @@ const { flow } = math()
 export function parseMarkdown(text: string, definitions = '', longest = LONGEST): Root | undefined {
   if (text.length > longest || deep.test(text)) return undefined
   try {
-    return fromMarkdown(definitions ? `${text}\n\n${definitions}` : text, {
-      extensions: [gfm(), { flow: flow ?? {} }, formulaText()],
-      mdastExtensions: [gfmFromMarkdown(), mathFromMarkdown()],
+    const masked = mask(definitions ? `${text}\n\n${definitions}` : text)
+    const tree = fromMarkdown(masked.text, {
+      // A block of HTML is shown as its source, which a line such as `<br>` must not start.
+      extensions: [...markdownSyntax, pieceSyntax, hasOnlyInlineTags(text) ? { disable: { null: ['htmlFlow'] } } : {}],
+      mdastExtensions: [gfmFromMarkdown(), piecesToTree(masked.pieces)],
     })
+    tidy(tree, masked)
+    return tree
   } catch {
     // Parser limits, such as a stack overflow.
     return undefined

@@ -11,9 +11,10 @@ import { withChips } from '../hidden-detail.ts'
 import { Footnote, Formula, TableBox } from '../kit.ts'
 import { Fenced } from '../made/result.ts'
 import { type Citation, splitAtMarks, unmarked } from './citation-marks.ts'
-import { directionOf } from './direction.ts'
+import { directionOf, dirFor } from './direction.ts'
 import { CitationNumber, ExternalLink, ImageLink, TaskMark } from './elements.ts'
 import { joinAddresses, withMentions } from './mentions.ts'
+import { isDisplayed } from './tidy.ts'
 
 /** Deeper parts of a tree are shown as their source. */
 const maxDepth = 60
@@ -91,15 +92,21 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'text':
       return context.mentions ? withMentions(node.value, (piece) => cited(piece, context)) : cited(node.value, context)
     case 'paragraph':
-      return h('p', { dir: 'auto' }, inside())
+      return h('p', { dir: dirFor(node) }, inside())
     case 'heading':
       // Message headings rank below page headings.
-      return h(['h3', 'h4', 'h5'][context.levels.get(node) ?? 0] ?? 'h6', { 'dir': 'auto', 'data-depth': node.depth }, inside())
+      return h(
+        ['h3', 'h4', 'h5'][context.levels.get(node) ?? 0] ?? 'h6',
+        { 'dir': dirFor(node), 'data-depth': node.depth },
+        inside(),
+      )
     case 'emphasis':
     case 'strong':
     case 'delete':
     case 'blockquote':
       return h(plainTags[node.type], null, inside())
+    case 'tag':
+      return h(node.name, null, inside())
     case 'inlineCode':
       return h('code', { dir: 'auto' }, unmarked(node.value))
     case 'break':
@@ -127,7 +134,7 @@ function render(node: Nodes, context: Context): ReactNode {
     case 'inlineMath':
       return h(Formula, {
         source: unmarked(node.value).trim(),
-        display: /^(?:\$\$|\\\[)/.test(context.source.slice(at(node), at(node) + 2)),
+        display: isDisplayed(node),
       })
     case 'table':
       return table(node, context)
@@ -160,7 +167,7 @@ function render(node: Nodes, context: Context): ReactNode {
         h('div', null, inside()),
       )
     case 'html':
-      // Only `<br>` is honoured: models use it for line breaks in table cells.
+      // Models use `<br>` for line breaks in table cells.
       return /^<br\s*\/?>$/i.test(node.value) ? h('br') : h('span', { className: 'v-raw' }, unmarked(node.value))
     case 'definition':
     case 'yaml':
@@ -180,7 +187,7 @@ function table(node: Table, context: Context): ReactNode {
           index === 0 ? 'th' : 'td',
           {
             'key': column,
-            'dir': 'auto',
+            'dir': dirFor(cell),
             'data-align': node.align?.[column] ?? undefined,
             'data-short': textOf(cell).length <= shortCell || undefined,
             'scope': index === 0 ? 'col' : undefined,

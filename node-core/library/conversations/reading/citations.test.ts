@@ -90,3 +90,9 @@ describe('citations', () => {
 it('takes a name that ChatGPT highlights for no source', () => {
   expect(citationsOf('Spinach has iron.', [{ type: 'entity', name: 'iron', alt: 'iron' }])).toEqual([])
 })
+
+it('counts ChatGPT’s offsets in code points', () => {
+  const text = '🌱🌱 Sow【1†a】🌱'
+  const [found] = citationsOf(text, [{ start_ix: 6, end_ix: 11, metadata: { name: 'sowing.pdf' } }])
+  expect(text.slice(found?.start, found?.end)).toBe('【1†a】')
+})

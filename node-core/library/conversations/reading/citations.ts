@@ -109,9 +109,21 @@ function rangeOf(raw: JsonObject, text: string): { start?: number; end?: number 
       }
     return undefined
   }
-  const end = number(['end_index', 'end_ix', 'end_idx', 'at'])
-  const start = number(['start_index', 'start_ix', 'start_idx', 'at'])
+  // ChatGPT's own fields count code points.
+  const end = number(['end_index', 'at']) ?? codeUnitsBefore(text, number(['end_ix', 'end_idx']))
+  const start = number(['start_index', 'at']) ?? codeUnitsBefore(text, number(['start_ix', 'start_idx']))
   return end !== undefined && start !== undefined && start <= end && end > 0 ? { start, end } : {}
+}
+
+/** The offset in UTF-16 code units after a number of code points. */
+function codeUnitsBefore(text: string, codePoints: number | undefined): number | undefined {
+  if (codePoints === undefined) return undefined
+  let offset = codePoints
+  for (const { index } of text.matchAll(/[\ud800-\udbff][\udc00-\udfff]/g)) {
+    if (index >= offset) break
+    offset++
+  }
+  return Math.min(offset, text.length)
 }
 
 const isObject = (value: Json | undefined): value is JsonObject =>

@@ -1,13 +1,14 @@
 /**
  * Splits messages into units, the smallest pieces that can be shared, tagged or paged. Each Markdown block and each non-text
  * part is one unit.
- * Invariant: the output for a given message must never change, because unit ids contain the index.
+ * Invariant: the ranges for a given message must never change, because unit ids contain the index.
  */
 
 import type { Json, Message, Part } from '../../../contract/content.ts'
 import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
 import { findRecalled, withoutRecalled } from '../../../text/recalled.ts'
 import { type BlockKind, blocksOf } from './markdown.ts'
+import { asMeant } from './meant-fences.ts'
 
 export type UnitKind = BlockKind | 'reasoning' | 'tool-call' | 'tool-result' | 'artifact' | 'attachment' | 'unknown'
 
@@ -43,7 +44,7 @@ export function unitsOf(message: Pick<Message, 'parts'>): Unit[] {
       units.push({ index: units.length, part: number, ...singleUnit(part) })
       return
     }
-    for (const { start, end, ...block } of blocksOf(part.text)) {
+    for (const { start, end, ...block } of asMeant(part.text, blocksOf(part.text))) {
       units.push({ index: units.length, part: number, ...block, text: part.text.slice(start, end), start, end })
     }
   })

@@ -1,10 +1,12 @@
 /** Renders Markdown for other servers and feed readers. The result is sanitized after rendering, and loads nothing. */
 import { micromark } from 'micromark'
-import { gfm, gfmHtml } from 'micromark-extension-gfm'
+import { gfmHtml } from 'micromark-extension-gfm'
 import sanitize from 'sanitize-html'
+import { spansIn } from '../../../text/markdown-spans.ts'
+import { markdownSyntax } from '../../../text/markdown-syntax.ts'
 import { Markup, markup } from './html.ts'
 
-const syntax = { extensions: [gfm()], htmlExtensions: [gfmHtml()] }
+const syntax = { extensions: markdownSyntax, htmlExtensions: [gfmHtml()] }
 const policy: sanitize.IOptions = {
   allowedTags: 'p br hr a pre code blockquote ul ol li strong em del h3 table thead tbody tr th td sup span'.split(' '),
   allowedAttributes: { a: ['href', 'rel'], ol: ['start'] },
@@ -20,12 +22,6 @@ const policy: sanitize.IOptions = {
   },
 }
 const MAX_DELIMITERS = 1500
-/** As in the reader, single dollars make a formula only with no space just inside and no letter or digit just outside. */
-const inlineFormula = /(?<![\\$\p{L}\p{N}])\$(?![\s$])(?:\\[^`\n]|[^\\`$\n]){1,500}(?<!\s)\$(?![$\p{L}\p{N}])/u
-const codeOrFormula = new RegExp(
-  `${/```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/.source}|(${inlineFormula.source})`,
-  'gu',
-)
 const tagOrMention =
   /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
 
@@ -37,10 +33,13 @@ export function markdownToHtml(markdown: string): Markup {
   const prose = markdown.replace(/^```\w*\n[^`]*\n```$/gm, '')
   if ((prose.match(/[*_~[\]>]|[-+][ \t]|\d[.)][ \t]/g)?.length ?? 0) > MAX_DELIMITERS) return markup`<pre>${markdown}</pre>`
   // Formulas are shown as their source, which Markdown would otherwise take apart.
-  const source = markdown.replace(codeOrFormula, (all, doubled?: string, single?: string) => {
-    const formula = doubled?.slice(2, -2) ?? single?.slice(1, -1)
-    return formula ? `\`${formula.replace(/\s+/g, ' ').trim()}\`` : all
-  })
+  let [source, from] = ['', 0]
+  for (const { kind, start, end, content } of spansIn(markdown)) {
+    if (kind === 'code' || content.includes('`')) continue
+    source += `${markdown.slice(from, start)}\`${content.replace(/\s+/g, ' ').trim()}\``
+    from = end
+  }
+  source += markdown.slice(from)
   const html = sanitize(micromark(source, syntax), policy)
   return new Markup(html.replace(/<p>[\s\S]*?<\/p>/g, (paragraph) => paragraph.replace(/(?:<br \/>)?\n/g, '<br />')))
 }

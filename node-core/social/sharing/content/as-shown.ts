@@ -6,6 +6,7 @@ import { documentLanguage } from '../../../contract/library/document-language.ts
 import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
 import { sourceList, withSourceLinks } from '../../../contract/library/source-links.ts'
 import { decoded } from '../../../contract/method.ts'
+import { withoutOuterFences } from '../../../text/markdown-fences.ts'
 import { type AccountCall, conversationOf, type LibraryReads, type Unit } from './select.ts'
 import { documentOf } from './versions.ts'
 
@@ -17,7 +18,7 @@ const researchMarker = /【[^【】\n]{0,40}†[^【】\n]{0,200}】/g
 const isPublic = (citation: Citation): boolean => citation.public === true && citation.url !== undefined
 
 function languageOf({ kind, data, language }: Unit): string | undefined {
-  if (kind !== 'artifact') return language
+  if (kind !== 'artifact') return kind === 'prose' ? undefined : language
   return documentLanguage(typeof data === 'object' && data !== null && 'kind' in data ? String(data.kind) : '', language)
 }
 
@@ -63,6 +64,7 @@ export async function asShown(
     const isAnswer = !step && (role === 'assistant' || role === 'tool' || model !== undefined)
     return withSources({
       ...unit,
+      text: withoutOuterFences(unit),
       language: languageOf(unit),
       model: isAnswer && source ? sharedModel(source, model) : model,
       // The provider's id can be a path, or name what a later version took out.

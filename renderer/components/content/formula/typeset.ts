@@ -1,5 +1,6 @@
 /** KaTeX and its fonts, in a chunk loaded on first use. */
 import katex from 'katex'
+import 'katex/contrib/mhchem'
 import 'katex/dist/katex.min.css'
 import { LONGEST_FORMULA, texOptions } from '../../../../node-core/view/markdown/tex.ts'
 

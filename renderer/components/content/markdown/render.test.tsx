@@ -103,6 +103,12 @@ const piece = fc.constantFrom(
     '<!--',
     '-->',
     '<br>',
+    '<sub>',
+    '</sub>',
+    '<sub onclick=a()>',
+    '**',
+    '\ufdd2',
+    'https://e.example，',
     '<math>',
     '&#106;avascript:a',
     '[a]: javascript:a\n',
@@ -123,7 +129,7 @@ describe('Markdown rendering', () => {
 
   it('never throws, and outputs only allowlisted HTML tags and no event handlers, for random input', () => {
     const tags =
-      /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup)[\s/>])/
+      /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup|sub)[\s/>])/
     fc.assert(
       fc.property(text, text, (one, other) => {
         const markup = shown(one, definitionsIn(other))
@@ -236,7 +242,8 @@ describe('citations', () => {
         const citations = [{ number: 1, start: Math.min(a, b), end: Math.max(a, b), title: 'T' }]
         const marked = markCitations(one, citations)
         const tree = parseMarkdown(marked)
-        if (tree) expect(html(renderTree(tree, { source: marked, id: 'u', citations }))).not.toMatch(/[\ufdd0\ufdd1]|%EF%B7%9/i)
+        if (tree)
+          expect(html(renderTree(tree, { source: marked, id: 'u', citations }))).not.toMatch(/[\ufdd0-\ufdef]|%EF%B7%[9A]/i)
       }),
       { numRuns: 1000 },
     )

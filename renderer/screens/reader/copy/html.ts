@@ -4,6 +4,7 @@
  */
 import type { Nodes, Parents, Table } from 'mdast'
 import type {} from 'mdast-util-math'
+import { dirFor } from '../../../../node-core/view/markdown/direction.ts'
 import { safeHref } from '../../../../node-core/view/markdown/links.ts'
 import { parseMarkdown } from '../../../../node-core/view/markdown/parse.ts'
 
@@ -42,19 +43,21 @@ export function htmlOf(markdown: string): string {
       case 'text':
         return escaped(node.value).replaceAll('\n', '<br>')
       case 'paragraph':
-        return `<p dir="auto">${inside(node, depth)}</p>`
+        return `<p dir="${dirFor(node)}">${inside(node, depth)}</p>`
       case 'heading':
-        return `<h${node.depth} dir="auto">${inside(node, depth)}</h${node.depth}>`
+        return `<h${node.depth} dir="${dirFor(node)}">${inside(node, depth)}</h${node.depth}>`
       case 'emphasis':
       case 'strong':
       case 'delete':
         return `<${tags[node.type]}>${inside(node, depth)}</${tags[node.type]}>`
+      case 'tag':
+        return `<${node.name}>${inside(node, depth)}</${node.name}>`
       case 'blockquote':
-        return `<blockquote dir="auto">${inside(node, depth)}</blockquote>`
+        return `<blockquote dir="${dirFor(node)}">${inside(node, depth)}</blockquote>`
       case 'list':
         return node.ordered
-          ? `<ol dir="auto" start="${node.start ?? 1}">${inside(node, depth)}</ol>`
-          : `<ul dir="auto">${inside(node, depth)}</ul>`
+          ? `<ol dir="${dirFor(node)}" start="${node.start ?? 1}">${inside(node, depth)}</ol>`
+          : `<ul dir="${dirFor(node)}">${inside(node, depth)}</ul>`
       case 'listItem': {
         const box = typeof node.checked === 'boolean' ? (node.checked ? '☑ ' : '☐ ') : ''
         const parts = node.children.map((child, at) =>
