@@ -1,7 +1,7 @@
 /** Draws pictures and diagrams for pages without script. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { createContext, runInContext, Script } from 'node:vm'
-import { diagramLimits, mermaidOptions } from '../view/made/diagram.ts'
+import { diagramLimits, mermaidOptions, withQuotedLabels } from '../view/made/diagram.ts'
 import { type SvgImage, svgImage } from '../view/made/svg.ts'
 
 let mermaid: Script | undefined
@@ -32,7 +32,7 @@ export function createDrawer(
       })
       mermaid.runInContext(context)
     }
-    Object.assign(context, { source, svg: '' })
+    Object.assign(context, { source: withQuotedLabels(source), svg: '' })
     try {
       const code = `mermaid.render('diagram', source, ${JSON.stringify(mermaidOptions)}).then((result) => { svg = result.svg }, () => {})`
       runInContext(code, context, { timeout: milliseconds })

@@ -240,6 +240,36 @@ describe('a running page', () => {
     expect(await frame.getByRole('slider').count()).toBe(0)
   })
 
+  it('goes on without a service worker, and has IndexedDB in memory and D3', async () => {
+    const source = `<!doctype html><script src="https://d3js.org/d3.v7.min.js"></script><h1></h1>
+      <script>
+        navigator.serviceWorker.register('worker.js')
+        const opening = indexedDB.open('jars')
+        opening.onupgradeneeded = () => opening.result.createObjectStore('jars').put([3, 9], 'shelf')
+        opening.onsuccess = () => {
+          opening.result.transaction('jars').objectStore('jars').get('shelf').onsuccess = ({ target }) =>
+            d3.select('h1').text(d3.sum(target.result) + ' jars')
+        }
+      </script>`
+    await openPost((await shared('Jars', ['Shelf', html, source])).id)
+    await (await run('Shelf')).getByRole('heading', { name: '12 jars' }).waitFor()
+  })
+
+  it('opens and closes a dialog, within a part of shadcn that has no stand-in', async () => {
+    const source = `import { Button } from '@/components/ui/button'
+      import { Dialog, DialogClose, DialogContent, DialogTrigger } from '@/components/ui/dialog'
+      import { Sidebar } from '@/components/ui/sidebar'
+      export default () => <Sidebar><Dialog>
+        <DialogTrigger asChild><Button>Add</Button></DialogTrigger>
+        <DialogContent><DialogClose>Done</DialogClose></DialogContent>
+      </Dialog></Sidebar>`
+    await openPost((await shared('Pantry', ['Adding', react, source])).id)
+    const frame = await run('Adding')
+    await frame.getByRole('button', { name: 'Add' }).click()
+    await frame.getByRole('button', { name: 'Done' }).click()
+    await frame.getByRole('dialog').waitFor({ state: 'detached' })
+  })
+
   it('names a missing library, and says that the page failed', async () => {
     await openPost(
       (await shared('Globe', ['World', react, `import * as THREE from 'three'\nexport default () => THREE.REVISION`])).id,

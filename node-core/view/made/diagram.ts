@@ -7,3 +7,18 @@ export const mermaidOptions = {
   lenient: true,
   config: { securityLevel: 'strict', maxEdges: 500, maxTextSize: diagramLimits.characters, suppressErrorRendering: true },
 } as const
+
+/** A node's label in square brackets or braces, or an edge's label. A bracket right inside the opening one makes another shape. */
+const label =
+  /"[^"\n]*"|(?<=[\p{L}\p{N}_])(?:\[(?![[(/\\"])(?:(?:[^[\]"\n]|\[[^[\]"\n]*\])+)\]|\{(?![{"])[^{}"\n]+\}|\((?![(["])(?:(?:[^()"\n]|\([^()"\n]*\))+)\))|(?<=[->=.] ?)\|[^|"\n]+\|/gu
+
+/** Models leave brackets in a flowchart's labels unquoted, which Mermaid refuses. */
+export function withQuotedLabels(source: string): string {
+  if (!/^[ \t]*(?:flowchart|graph)\b/m.test(source)) return source
+  return source.replace(/^(?![ \t]*(?:%%|style |classDef |linkStyle |click )).+/gm, (line) =>
+    line.replace(label, (whole) => {
+      const inside = whole.slice(1, -1)
+      return whole.startsWith('"') || !/[()[\]{}]/.test(inside) ? whole : `${whole[0]}"${inside}"${whole.at(-1)}`
+    }),
+  )
+}

@@ -7,8 +7,8 @@ it('gives a component React, Tailwind and the bundled libraries that it imports'
 })
 
 it('names the imports that are not bundled', () => {
-  const source = `import * as d3 from 'd3'\nimport { Dialog } from '@/components/ui/dialog'\nimport x from './helpers'`
-  expect(needsOf('component', source).missing).toEqual(['d3', '@/components/ui/dialog', 'helpers'])
+  const source = `import * as THREE from 'three'\nimport { Sidebar } from '@/components/ui/sidebar'\nimport x from './helpers'`
+  expect(needsOf('component', source).missing).toEqual(['three', '@/components/ui/sidebar', 'helpers'])
 })
 
 it.each([
@@ -18,7 +18,9 @@ it.each([
   ['https://unpkg.com/@babel/standalone/babel.min.js', ['react'], []],
   ['https://cdn.jsdelivr.net/npm/chartjs-plugin-zoom', [], ['chartjs-plugin-zoom']],
   ['https://cdnjs.cloudflare.com/ajax/libs/three.js/r128/three.min.js', [], ['three.js']],
-  ['https://example.org/js/d3.v7.min.js', [], ['d3.v7.min.js']],
+  ['https://example.org/js/d3.v7.min.js', ['d3'], []],
+  ['https://cdnjs.cloudflare.com/ajax/libs/d3/7.8.5/d3.min.js', ['d3'], []],
+  ['https://unpkg.com/d3-sankey', [], ['d3-sankey']],
 ])('reads a page’s script from %s', (address, bundled, missing) => {
   expect(needsOf('page', `<script defer src="${address}"></script>`)).toEqual({ bundled, missing })
 })

@@ -1,7 +1,7 @@
 /** Which libraries a page asks for. Its addresses only select among the bundled libraries, and are never fetched. */
 
 /** In the order in which they must run. */
-export const libraries = ['react', 'tailwind', 'lucide', 'recharts', 'chart', 'mermaid'] as const
+export const libraries = ['indexeddb', 'react', 'tailwind', 'lucide', 'recharts', 'chart', 'd3', 'mermaid'] as const
 export type Library = (typeof libraries)[number]
 
 /** By the name of a package, or of its folder on a CDN. */
@@ -9,19 +9,27 @@ const provided = new Map<string, readonly Library[]>([
   ...['react', 'react-dom', 'react-is', 'prop-types', 'babel-standalone', '@babel/standalone'].map(
     (name) => [name, ['react']] as const,
   ),
-  ...'alert badge button card checkbox input label progress scroll-area select separator slider switch table tabs textarea'
-    .split(' ')
+  ...`accordion alert alert-dialog avatar badge button calendar card checkbox collapsible dialog drawer dropdown-menu hover-card input
+  label popover progress radio-group scroll-area select separator sheet skeleton slider switch table tabs textarea toast toaster toggle
+  toggle-group tooltip use-toast`
+    .split(/\s+/)
     .map((name) => [`@/components/ui/${name}`, []] as const),
+  ['@/lib/utils', []],
+  ['@/hooks/use-toast', []],
   ...['tailwindcss', '@tailwindcss/browser', 'cdn.tailwindcss.com'].map((name) => [name, ['tailwind']] as const),
   ['lucide', ['lucide']],
   ['lucide-react', ['lucide']],
   ['recharts', ['react', 'recharts']],
   ['chart.js', ['chart']],
+  ['d3', ['d3']],
   ['mermaid', ['mermaid']],
   // A page is readable in another font.
   ['fonts.googleapis.com', []],
 ])
 const MAX_NAMED = 8
+/** D3's own file under any version's name, or one of the modules that it includes. */
+export const isD3 =
+  /^d3(?:-(?:array|axis|color|drag|force|format|geo|hierarchy|interpolate|scale|scale-chromatic|selection|shape|time|time-format|transition|zoom))?(?:\.v\d)?(?:\.min)?(?:\.js)?$/
 
 /** The package that an import or an address names. For an unknown server it is the file's name. */
 function packageOf(address: string): string {
@@ -32,6 +40,7 @@ function packageOf(address: string): string {
     ? /(?:^|\.)(?:cdnjs\.cloudflare\.com|jsdelivr\.net|unpkg\.com|esm\.sh|skypack\.dev)$/.test(host)
     : !/^[./]/.test(path)
   const name = isRegistry ? /^(?:ajax\/libs\/|npm\/)?((?:@[^/]+\/)?[^/@]+)/.exec(path)?.[1] : path.split('/').at(-1)
+  if (name && isD3.test(name)) return 'd3'
   return (name || address).toLowerCase().slice(0, 60)
 }
 
@@ -51,6 +60,7 @@ export function needsOf(shape: 'page' | 'component', source: string): { bundled:
   const wanted = [...names, ...(compiles ? ['react'] : []), ...(isPage ? [] : ['tailwindcss'])].flatMap(
     (name) => provided.get(name) ?? [],
   )
+  if (source.includes('indexedDB')) wanted.push('indexeddb')
   const missing = [...names.filter((name) => !provided.has(name)), ...(compiles ? [] : imports.map(packageOf))]
   return { bundled: libraries.filter((name) => wanted.includes(name)), missing: [...new Set(missing)].slice(0, MAX_NAMED) }
 }

@@ -5,10 +5,11 @@ import type { FrameContent } from './artifact-frame.tsx'
 import { libraryUrls } from './library-urls.ts'
 import type { Library } from './needs.ts'
 import host from './sandbox/page-host.ts?worker&url'
+import indexeddb from './sandbox/vendor-indexeddb.ts?worker&url'
 import react from './sandbox/vendor-react.ts?worker&url'
 
 /** `?worker&url` makes the build write a module and its imports as one classic script. */
-const urls: Record<Library | 'host', string> = { ...libraryUrls, host, react }
+const urls: Record<Library | 'host', string> = { ...libraryUrls, host, indexeddb, react }
 
 /** Tailwind 3's defaults. */
 const tailwindBase =

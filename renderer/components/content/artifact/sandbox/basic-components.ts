@@ -31,6 +31,8 @@ export const basicComponents = {
   Alert: styled('div', 'rounded-lg border p-4 text-sm'),
   AlertTitle: styled('h5', 'mb-1 font-medium'),
   AlertDescription: styled('div', ''),
+  Avatar: styled('span', 'inline-flex h-10 w-10 shrink-0 overflow-hidden rounded-full'),
+  AvatarFallback: styled('span', 'flex h-full w-full items-center justify-center bg-gray-100 text-gray-900'),
   Badge: styled('span', 'inline-flex items-center rounded-full px-2.5 py-0.5 text-xs font-semibold', true),
   Button: styled(
     'button',
@@ -47,6 +49,7 @@ export const basicComponents = {
   Label: styled('label', 'text-sm font-medium'),
   ScrollArea: styled('div', 'overflow-auto'),
   Separator: styled('hr', ''),
+  Skeleton: styled('div', 'rounded-md bg-gray-100'),
   Table: styled('table', 'w-full text-left text-sm'),
   TableHeader: styled('thead', ''),
   TableBody: styled('tbody', ''),

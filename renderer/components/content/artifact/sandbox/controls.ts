@@ -1,3 +1,4 @@
+// biome-ignore-all lint/correctness/noComponentHookFactories: each factory runs once, when the module loads
 /** Stand-ins for the shadcn/ui components that hold a value, built from the browser's own controls. */
 import {
   type ChangeEvent,
@@ -90,12 +91,61 @@ const Slider = ({ value, defaultValue, onValueChange, className = '', ...props }
 const Progress = ({ value = 0, className = '' }: Props<number>): ReactNode =>
   h('progress', { value, max: 100, className: `w-full ${className}` })
 
+const Group = createContext<ReturnType<typeof useValue>>(['', () => {}])
+
+const group = (classes: string) =>
+  function ChoiceGroup(props: Props): ReactNode {
+    return h(Group, { value: useValue(props) }, h('div', { className: `${classes} ${props.className ?? ''}` }, props.children))
+  }
+
+function RadioGroupItem({ value = '', id, disabled, className }: Props): ReactNode {
+  const [chosen, choose] = use(Group)
+  return h('input', { type: 'radio', id, disabled, className, checked: chosen === value, onChange: () => choose(value) })
+}
+
+const toggleButton = ({ className = '', disabled, children }: Props, isPressed: boolean, onClick: () => void): ReactNode =>
+  h(
+    'button',
+    {
+      'type': 'button',
+      'aria-pressed': isPressed,
+      'className': `rounded-md px-3 py-2 text-sm aria-pressed:bg-gray-200 ${className}`,
+      disabled,
+      onClick,
+    },
+    children,
+  )
+
+function ToggleGroupItem(props: Props): ReactNode {
+  const [chosen, choose] = use(Group)
+  return toggleButton(props, chosen === props.value, () => choose(props.value ?? ''))
+}
+
+function Toggle(props: Props & { pressed?: boolean; onPressedChange?(isPressed: boolean): void }): ReactNode {
+  const [own, setOwn] = useState(false)
+  const isPressed = props.pressed ?? own
+  return toggleButton(props, isPressed, () => {
+    setOwn(!isPressed)
+    props.onPressedChange?.(!isPressed)
+  })
+}
+
+const Calendar = ({ onSelect }: { onSelect?(day: Date): void }): ReactNode =>
+  h('input', {
+    type: 'date',
+    className: field,
+    onChange: ({ target }: Change) => target.value && onSelect?.(new Date(`${target.value}T00:00`)),
+  })
+
 const contents = ({ children }: Props): ReactNode => children
 const nothing = (): ReactNode => null
 
 export const controls = {
+  Calendar,
   Checkbox,
   Progress,
+  RadioGroup: group('grid gap-2'),
+  RadioGroupItem,
   Select,
   SelectContent: contents,
   SelectGroup: contents,
@@ -109,4 +159,7 @@ export const controls = {
   TabsContent,
   TabsList: styled('div', 'flex flex-wrap gap-1 rounded-lg bg-gray-100 p-1 text-gray-900'),
   TabsTrigger,
+  Toggle,
+  ToggleGroup: group('flex items-center gap-1'),
+  ToggleGroupItem,
 }

@@ -64,6 +64,19 @@ const standIns = {
 for (const [name, value] of Object.entries(standIns))
   Object.defineProperty(window, name, { value, configurable: true, writable: true })
 
+// The browser's `caches`, `serviceWorker` and `cookie` throw when they are merely read. A service worker never starts.
+Reflect.deleteProperty(window, 'caches')
+const never = (): Promise<never> => new Promise(() => {})
+const serviceWorker = Object.assign(new EventTarget(), {
+  controller: null,
+  ready: never(),
+  register: never,
+  getRegistration: async () => undefined,
+  getRegistrations: async () => [],
+})
+Object.defineProperty(navigator, 'serviceWorker', { value: serviceWorker, configurable: true })
+Object.defineProperty(document, 'cookie', { get: () => '', set: () => {}, configurable: true })
+
 type Control = HTMLButtonElement | HTMLInputElement
 const isSubmitter = (element: unknown): element is Control =>
   (element instanceof HTMLButtonElement || element instanceof HTMLInputElement) && /^(?:submit|image)$/.test(element.type)

@@ -4,8 +4,8 @@ import * as ReactDOM from 'react-dom'
 import { createRoot } from 'react-dom/client'
 import * as ReactIs from 'react-is'
 import { transform } from 'sucrase'
-import { basicComponents } from './basic-components.ts'
-import { controls } from './controls.ts'
+import { isD3 } from '../needs.ts'
+import { components } from './components.ts'
 import { stillMotion } from './still-motion.ts'
 
 type Exports = Record<string, unknown>
@@ -53,7 +53,8 @@ const modules: Record<string, () => unknown> = {
 }
 
 function load(name: string): unknown {
-  if (name.startsWith('@/components/ui/')) return { ...basicComponents, ...controls }
+  if (/^@\/(?:components\/ui\/|lib\/utils$|hooks\/use-toast$)/.test(name)) return components
+  if (isD3.test(name)) return globals['d3']
   if (name.endsWith('.css')) return {}
   if (Object.hasOwn(modules, name)) return modules[name]?.()
   throw new Error(`Cannot find module '${name}'`)
