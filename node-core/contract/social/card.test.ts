@@ -158,6 +158,44 @@ it.each([
   expect(cardOf({ content })).toMatchObject({ question: 'Build a timer for each rise', highlight: { text: '**Timer**' } })
 })
 
+it.each([
+  ['a compliment', 'Add a bell to it', 'I love this project, it shows real care for bread!'],
+  ['a repair', 'TypeError: rise is not a function', 'That should fix the parsing error in the dough timer.'],
+  ['a request for code', 'Give me the full code', 'Paste the following code over your dough timer.'],
+])('shows a request for a page in place of %s', (_, prompt, words) => {
+  const card = cardOf({
+    content: contentOf(ask('Build a timer for each rise'), answer('Gladly.'), ask(prompt), pageOf('<b>0</b>'), answer(words)),
+  })
+  expect(card.highlight?.text).toBe('**Timer**')
+  expect(card.question).toBe(prompt.startsWith('Add') ? prompt : 'Build a timer for each rise')
+})
+
+it('takes the words about a document from the turn that made its first version', () => {
+  const version = { ...pageOf('<b>0</b>'), name: 'document-1' }
+  const turns = [
+    ask('Build a timer'),
+    version,
+    answer('The timer rings after each rise.'),
+    ask('Bigger'),
+    version,
+    answer('The digits are twice as tall.'),
+  ]
+  expect(cardOf({ content: contentOf(...turns) }).highlight).toMatchObject({
+    unit: 4,
+    text: '**Timer**\n\nThe timer rings after each rise.',
+  })
+})
+
+it.each([
+  ['loaf_timer_v2', '', 'Loaf timer v2'],
+  ['loaf-timer', '<title>Rye timer</title>', 'Rye timer'],
+  ['doc_68a1f0c2e4b7', '', undefined],
+])('gives a page that is named %s a title for people', (title, page, shown) => {
+  expect(
+    cardOf({ content: contentOf(ask('Build a timer'), { ...pageOf(`${page}<b>0</b>`), title }) }).highlight?.result?.title,
+  ).toBe(shown)
+})
+
 it('shows a page’s first paragraph of prose, as text', () => {
   const prose = 'Rye rises slowly, so this timer rings after each of the three rests'
   const page = pageOf(`<script>x = '<p>${'code '.repeat(20)}</p>'</script><p>Menu</p><p class="a"><b>${prose}</b><br>*1*</p>`)

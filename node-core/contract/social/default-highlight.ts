@@ -27,6 +27,14 @@ const announcement =
 /** A caveat, a step of the set-up or an offer, which says nothing about a result. */
 const advice =
   /^[^\p{L}\p{N}]{0,9}(?:please|note|keep in mind|remember|make sure|feel free|save|copy|paste|open|replace|we['’]ll|si (?:quieres|querés|necesitas)|se (?:quiser|precisar|desejar)|원하(?:시)?면|필요하(?:시)?면)(?!\p{L})/iu
+const praise =
+  /^[^\p{L}\p{N}]{0,9}(?:i (?:really )?(?:love|like) (?:this|that|your|the)|(?:what an? |very |really )?(?:nice|great|good|awesome|amazing|fantastic|wonderful|lovely|beautiful) (?:work|job|start|timing|catch|project|concept|plan)|(?:this|that|your \w+) (?:is|looks|sounds) (?:really |very |an? )*(?:great|good|awesome|amazing|fantastic|wonderful|brilliant)|welcome back|me encanta|adorei|(?:정말 |아주 |매우 |너무 )?(?:멋[진집져]|훌륭[한합해]|완벽[합해]|정확[합해]|잘 ?하셨)|(?:非常|很)(?:好|棒)的|(?:いい|良い|素晴らしい)(?:質問|アイデア))/iu
+/** A sentence about a fault or its repair says nothing about what was made. */
+export const aboutFault =
+  /\b(?:fix(?:es|ed)?|\w*errors?|exception|traceback|bugs?|(?:not|n['’]t) work\w*|corregid[oa]|corrigid[oa]|erros?|errores|não funciona|no funciona|fehler)\b|오류|에러|버그|고쳐|エラー|报错|错误/iu
+/** A request for the code itself, or a note on where to put it. */
+export const aboutCode =
+  /\b(?:(?:full|whole|entire|complete|updated) (?:\w+ )?(?:code|file|script)|(?:give|show|send) me the code|(?:following|below) code|código (?:completo|inteiro))\b|전체 ?코드|코드 ?전체|통째|복붙|덮어[쓰써]|붙여 ?넣|完整的?代码|コード全体/iu
 const sentenceEnd = /(?<=[.!?]\*{0,2}\s)(?=\s*[^\p{Ll}\s])|(?<=[。！？\n])/u
 const introduces = (text: string): boolean => /[:：][*\s]*$/.test(text.slice(-20))
 
@@ -45,7 +53,7 @@ const saysNothing = (sentence: string): boolean =>
   substanceOf(sentence) < 2 ||
   (courtesy.test(sentence) && (sentence.length < 50 || /\b(?:I|you|te)\b/.test(sentence))) ||
   isQuestion(sentence) ||
-  [flattery, excuse, announcement, intention, aside].some((pattern) => pattern.test(sentence))
+  [flattery, praise, excuse, announcement, intention, aside].some((pattern) => pattern.test(sentence))
 
 /** Where a unit at the start of an answer begins to say something. Undefined if all of it only leads in. */
 function substanceStart(unit: PostUnit): number | undefined {
@@ -94,21 +102,37 @@ export function passageOf(units: readonly PostUnit[], indexes: readonly number[]
   return range
 }
 
-/** The assistant's words about a result, up to the first that are only a lead-in, advice or an offer. Undefined if all are. */
+/** The assistant's words about a result, up to the first that are only a lead-in, advice, an offer or about a fault. Undefined if all are. */
 export function remarkOf(units: readonly PostUnit[], indexes: readonly number[]): HighlightRange | undefined {
-  const isEmpty = (sentence: string): boolean => saysNothing(sentence.trim()) || advice.test(sentence)
+  const isEmpty = (sentence: string): boolean =>
+    saysNothing(sentence.trim()) || [advice, aboutFault, aboutCode].some((pattern) => pattern.test(sentence))
   const sentencesOf = (unit: PostUnit): string[] =>
     cardText(unit)
       .slice(0, 2 * characters.most)
       .split(sentenceEnd)
   const isTelling = (index: number): boolean => {
     const unit = units[index]
-    if (unit?.kind === 'list') return !/^\s*[-*] \[[ x]\]/.test(unit.text) && !advice.test(unit.text.replace(/^\s*\d+/, ''))
+    // It introduces the code.
+    if (unit && index === indexes.at(-1) && introduces(unit.text) && sentencesOf(unit).filter((one) => !isEmpty(one)).length <= 1)
+      return false
+    if (unit?.kind === 'list')
+      return !/^\s*[-*] \[[ x]\]/.test(unit.text) && !advice.test(unit.text.replace(/^\s*\d+/, '')) && !aboutCode.test(unit.text)
     return unit?.kind === 'table' || (unit?.kind === 'prose' && !sentencesOf(unit).every(isEmpty))
   }
   const near = indexes.slice(0, opening.units)
   const from = near.some(isTelling) ? indexes.slice(near.findIndex(isTelling)) : []
   const range = passageOf(units, from.slice(0, [...from.map(isTelling), false].indexOf(false)))
+  const first = range && units[range.unit]
+  if (range && first?.kind === 'prose') {
+    const sentences = sentencesOf(first)
+    const skipped = sentences
+      .slice(
+        0,
+        sentences.findIndex((sentence) => !isEmpty(sentence)),
+      )
+      .join('').length
+    if (range.lastUnit > range.unit || skipped < range.end) range.start = Math.max(range.start, skipped)
+  }
   const last = range && units[range.lastUnit]
   if (last?.kind !== 'prose' || !range) return range
   const sentences = sentencesOf(last)

@@ -6,8 +6,8 @@ import { quotableText } from '../../text/passages.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
 import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
 import { withoutMarkers } from '../library/inline-markers.ts'
-import { subjectOf } from '../library/title.ts'
-import { cardText, defaultRange, passageOf, remarkOf } from './default-highlight.ts'
+import { isSlight, subjectOf } from '../library/title.ts'
+import { aboutCode, aboutFault, cardText, defaultRange, passageOf, remarkOf } from './default-highlight.ts'
 import { type Highlight, type HighlightRange, highlightLimits, type PostContent, type PostUnit } from './post.ts'
 import { escapeMarkdown } from './post-messages.ts'
 import { lastResult, openingOf, paragraphIn, resultAt } from './results.ts'
@@ -53,8 +53,8 @@ function lineOf(prompt: string, subject: string): string {
   return plainLine(asking ?? text, highlightLimits.question)
 }
 
-/** The prompt that the unit at `index` answers, as one line. A prompt such as “continue” stands for the one before it. */
-function questionAt(units: readonly PostUnit[], index: number): string | undefined {
+/** The prompt that the unit at `index` answers, as one line. A prompt such as “continue” stands for the one before it, as does one that `skips` finds. */
+function questionAt(units: readonly PostUnit[], index: number, skips?: (subject: string) => boolean): string | undefined {
   if (units[index]?.role === 'user') return undefined
   let prompt = ''
   for (const unit of units.slice(0, index).reverse()) {
@@ -62,7 +62,7 @@ function questionAt(units: readonly PostUnit[], index: number): string | undefin
     if (!verbatimKinds.includes(unit.kind)) prompt = `${unit.text.slice(0, 1000)}\n${prompt}`.slice(0, 2000)
     if (!isPrompt(unit) && unit !== units[0]) continue
     const subject = subjectOf(prompt)
-    if (subject) return lineOf(prompt, subject)
+    if (subject && !skips?.(subject)) return lineOf(prompt, subject)
     // A picture or pasted code is a question of its own, which has no line.
     if (!prompt.trim()) return undefined
     prompt = ''
@@ -143,6 +143,19 @@ function captionOf(content: PostContent, index: number): Highlight | undefined {
   return sides.map((side) => startOf(units, side, remarkOf)).find(Boolean)
 }
 
+/** A page in a code block has no name, so its title stands for one. */
+function isVersionOf(content: PostContent, earlier: number, later: number): boolean {
+  const [a, b] = [content.units[earlier], content.units[later]]
+  if (a?.kind !== b?.kind || a?.step) return false
+  if (a?.kind === 'artifact' && a.name) return a.name === b?.name
+  const title = a?.kind === 'code' ? resultAt(content, earlier)?.title : undefined
+  return title !== undefined && title === resultAt(content, later)?.title
+}
+
+/** A bare yes, a fault, or a request for the code. A long request also says what it wants. */
+const isCorrection = (line: string): boolean =>
+  isSlight(line) || aboutFault.test(line) || (line.length < SHORTEST_QUESTION && aboutCode.test(line))
+
 /** The highlight for a whole result. Its `text` also serves readers that cannot show the result. */
 function resultHighlight(content: PostContent, index: number): Highlight | undefined {
   const [unit, found] = [content.units[index], resultAt(content, index)]
@@ -151,10 +164,13 @@ function resultHighlight(content: PostContent, index: number): Highlight | undef
     found.kind === 'document' ? unit.text : unit.language === 'html' ? paragraphIn(unit.text) : '',
   )
   const title = heading || found.title
-  const passage = startOf(blocks, [...blocks.keys()]) ?? (unit.role === 'user' ? undefined : captionOf(content, index))
-  // A later prompt mostly asks for a correction, and says less than the title.
+  // Later turns are mostly about corrections, so the words come from the turn that made the first version.
+  const first = content.units.findIndex((one, at) => at === index || (one.role === unit.role && isVersionOf(content, at, index)))
+  const caption = (): Highlight | undefined => captionOf(content, first) ?? captionOf(content, index)
+  const passage = startOf(blocks, [...blocks.keys()]) ?? (unit.role === 'user' ? undefined : caption())
+  // A later prompt says less than the title.
   const isFirstTurn = content.units.slice(0, index).filter(isPrompt).length <= 1
-  const question = isFirstTurn || !title || !passage ? questionAt(content.units, index) : undefined
+  const question = isFirstTurn || !title || !passage ? questionAt(content.units, first, isCorrection) : undefined
   const text = [title && `**${escapeMarkdown(title)}**`, passage?.text].filter(Boolean).join('\n\n')
   return {
     ...wholeUnit(index),

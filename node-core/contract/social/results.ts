@@ -32,6 +32,16 @@ function kindOf({ kind, language, code = '' }: PostUnit): PostResult['kind'] | u
   return shape === 'picture' ? 'diagram' : shape
 }
 
+/** A name for programs, such as `seed_list` or `seed-list-v2`. A file's name is left as it is. */
+const identifier = /^(?:[\p{L}\d]+(?:_[\p{L}\d]+)+|[a-z\d]+(?:-[a-z\d]+)+)$/u
+
+/** An identifier's words. Undefined if it is a serial number. */
+function wordsOf(name: string | undefined): string | undefined {
+  if (!name || /(?=[a-f]*\d)[\da-f]{8}/i.test(name)) return undefined
+  const words = name.replace(/[_-]/g, ' ')
+  return words.charAt(0).toUpperCase() + words.slice(1)
+}
+
 /** The unit at `index` as a result, whoever made it. Undefined for ordinary text. */
 export function resultAt({ units, attachments }: Content, index: number): PostResult | undefined {
   const unit = units[index]
@@ -39,7 +49,8 @@ export function resultAt({ units, attachments }: Content, index: number): PostRe
   const file = attachments[unit.attachment ?? -1]
   if (file) return file.kind === 'image' ? { kind: 'picture' } : { kind: 'file', title: plainLine(file.name, TITLE_CHARACTERS) }
   const kind = kindOf(unit)
-  const stated = unit.title ?? (kind === 'page' ? /<title>([^<]{1,300})</i.exec(unit.text)?.[1] : undefined)
+  const written = kind === 'page' ? /<title>([^<]{1,300})</i.exec(unit.text)?.[1] : undefined
+  const stated = unit.title && !identifier.test(unit.title) ? unit.title : (written ?? wordsOf(unit.title))
   const title = stated?.replace(/\s+/g, ' ').trim() ?? ''
   return kind && { kind, ...(title && { title: title.slice(0, breakWithin(title, TITLE_CHARACTERS)) }) }
 }
