@@ -97,6 +97,10 @@ export function shareRequest(site: Exclude<ChatSite, 'chatgpt'>, id: string): { 
   }[site]
 }
 
+/** The route of a shared Codex task, whose page does not hold it. Undefined for ChatGPT's other shares. */
+export const codexSharePath = (id: string): string | undefined =>
+  id.startsWith('cx_') ? `/backend-api/wham/shared_threads/${id}` : undefined
+
 /** A share omits files and hidden messages, so it must not merge with the conversation that it was made from. */
 export const shareKey = (id: string | undefined): string => `share:${id}`
 export const isShareKey = (key: string): boolean => key.startsWith('share:')

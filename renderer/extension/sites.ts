@@ -6,6 +6,7 @@ import {
   type Capture,
   type ChatSite,
   captureLimits,
+  codexSharePath,
   geminiFiles,
   geminiImages,
   geminiRequest,
@@ -161,7 +162,8 @@ export async function readSite(): Promise<{ capture: Capture; links: FileLink[];
 
 /** ChatGPT's share page is requested without cookies, because a signed-in page embeds the session's token. */
 async function readShare(site: ChatSite, id: string): Promise<string> {
-  if (site === 'chatgpt') return await (await fetch(location.origin + location.pathname, { credentials: 'omit' })).text()
+  if (site === 'chatgpt')
+    return await (await fetch(location.origin + (codexSharePath(id) ?? location.pathname), { credentials: 'omit' })).text()
   const { path, form } = shareRequest(site, id)
   return await request(path, form ? { method: 'POST', body: form } : {})
 }

@@ -216,6 +216,17 @@ describe('pasting text or a link to import it', () => {
     })
   })
 
+  it('imports an answer that ChatGPT shares as a post', async () => {
+    expect(await texts((await paste('https://chatgpt.com/s/t_share01')).id)).toEqual(expected('chatgpt', 6))
+  })
+
+  it('imports a shared Codex task, with its remarks and changes as steps', async () => {
+    const { id } = await paste('https://chatgpt.com/s/cx_share01')
+    const { items } = await node.call('conversations.units', { conversation: id as ConversationId })
+    expect(items.map(({ kind }) => kind)).toEqual(['prose', 'reasoning', 'tool-result', 'prose'])
+    expect([items[0]?.text, items[3]?.text]).toEqual(['Count the jars.', 'Twelve.'])
+  })
+
   it('fails with “site-challenge”, without retrying, when the chat site answers a share link with a bot check', async () => {
     await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
     Object.assign(sites.state, { mode: 'challenge', requests: [] })

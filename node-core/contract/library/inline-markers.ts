@@ -1,5 +1,7 @@
 /** Providers embed citations and widgets in their text. Stored text keeps them. */
+import { chatgptChart } from '../../text/chart-table.ts'
 import { outsideCode } from '../../text/markdown-fences.ts'
+import { attempt } from '../attempt.ts'
 
 /** ChatGPT's stand between private-use characters. */
 const marker = /\ue200([^\ue200\ue201]*)\ue201|[\ue200-\ue206]/g
@@ -22,11 +24,12 @@ function withoutWrittenMarkers(prose: string): string {
   })
 }
 
-/** Removes the markers, keeping the visible name of an entity, product or link. */
+/** Removes the markers, keeping the visible name of an entity, product or link, and the data of a chart. */
 export function withoutMarkers(text: string): string {
   const shown = text.replace(grokCard, '').replace(marker, (_, inside: string | undefined) => {
     const [kind = '', value = ''] = inside?.split('\ue202') ?? []
     if (kind.endsWith('entity')) return entityName(value)
+    if (kind === 'genui') return chartIn(value)
     return /^(?:url|link|link_title|video|navlist)$/.test(kind) ? value : ''
   })
   return /【|:::|\[turn/.test(shown) ? outsideCode(shown, withoutWrittenMarkers) : shown
@@ -40,4 +43,13 @@ function entityName(json: string): string {
   } catch {
     return json
   }
+}
+
+/** A widget is an object with one field, which has the widget's name. */
+function chartIn(json: string): string {
+  const widget = attempt(() =>
+    Object.entries<{ content?: unknown } | null>(JSON.parse(json)).find(([name]) => name.includes('chart')),
+  )
+  const table = chatgptChart(widget?.[1]?.content ?? widget?.[1])
+  return table && `\n\n${table}\n\n`
 }

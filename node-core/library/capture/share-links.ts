@@ -1,5 +1,5 @@
 /** Fetches the conversation behind a public share link. It sends no cookies and never tries to pass a bot challenge. */
-import { type Capture, type ChatSite, captureLimits, shareRequest } from '../../contract/capture.ts'
+import { type Capture, type ChatSite, captureLimits, codexSharePath, shareRequest } from '../../contract/capture.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
 
@@ -55,8 +55,10 @@ export async function fetchShare(web: Pick<HttpClient, 'request'>, text: string,
       'That is not a public share link of ChatGPT, Claude, Gemini, DeepSeek or Grok. The browser extension saves private chats.',
     )
   const options = { limit: captureLimits.bytes / 2, timeout: TIMEOUT_MS, signal }
-  if (link.site === 'chatgpt')
-    return { site: link.site, id: link.id, shared: true, replies: [bodyOf(await web.request(link.url, options))] }
+  if (link.site === 'chatgpt') {
+    const address = new URL(codexSharePath(link.id) ?? link.url, link.url).href
+    return { site: link.site, id: link.id, shared: true, replies: [bodyOf(await web.request(address, options))] }
+  }
   const { site } = link
   // Gemini's short links redirect to the share's real id.
   const isShort = site === 'gemini' && !link.url.startsWith('https://gemini.google.com/')

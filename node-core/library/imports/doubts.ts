@@ -7,7 +7,7 @@ import { hasUnclearSpeaker } from './formats/speakers.ts'
 const unknownMarkup = new RegExp(
   [
     // A marker of ChatGPT that is neither shown nor known to hold no words.
-    String.raw`\ue200(?!(?:\w*cite|\w*entity|entity_metadata|url|link|link_title|video|\w*navlist|i|image_group)[\ue201\ue202])`,
+    String.raw`\ue200(?!(?:\w*cite|\w*entity|entity_metadata|url|link|link_title|video|\w*navlist|i|image_group)[\ue201\ue202]|genui\ue202\{\s?"chart)`,
     // A tag that is not HTML: it has a capital, a hyphen or a namespace, or a script as a value.
     String.raw`<(?!grok:render )(?:[A-Z][a-z]\w{0,40}|[a-z]{1,20}[-:_A-Z][\w-]{1,40})(?: [\w-]{1,40}=["{]| ?/>)`,
     String.raw`</[A-Z][a-z]\w{0,40}>|<[a-z]{1,20} [\w-]{1,40}=\{`,

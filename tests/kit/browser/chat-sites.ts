@@ -113,7 +113,7 @@ export const repliesOf = (site: ChatSite, count: number): string[] =>
         )
 
 /** A page that embeds `data` as ChatGPT's share page does. */
-export function chatgptSharePage(data: unknown): string {
+export function chatgptSharePage(data: unknown, route: object = { serverResponse: { data } }): string {
   const table: unknown[] = []
   const put = (value: unknown): number => {
     if (value === null) return -5
@@ -123,7 +123,7 @@ export function chatgptSharePage(data: unknown): string {
       table[at] = Object.fromEntries(Object.entries(value).map(([key, one]) => [`_${put(key)}`, put(one)]))
     return at
   }
-  put({ loaderData: { 'root': {}, 'routes/share.$shareId.($action)': { serverResponse: { data } } } })
+  put({ loaderData: { 'root': {}, 'routes/share.$shareId.($action)': route } })
   return `<!doctype html><link rel="canonical" href="https://chatgpt.com/share/share01"><script>window.context?.streamController.enqueue(${JSON.stringify(`${JSON.stringify(table)}\n`)})</script>`
 }
 
@@ -138,6 +138,22 @@ export type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' 
 
 function publicReply({ host, pathname }: URL, count: number): unknown {
   if (pathname === '/share/share01' && host === 'chatgpt.com') return chatgptSharePage(siteReplies.chatgpt(count))
+  const messages = Object.values(siteReplies.chatgpt(count).mapping)
+    .slice(0, count)
+    .map(({ message }) => message)
+  if (pathname === '/s/t_share01') {
+    const post = { text: 'chatgpt title', attachments: [{ kind: 'message_slice', messages }] }
+    return chatgptSharePage(undefined, { postWithProfile: { post } })
+  }
+  if (pathname === '/backend-api/wham/shared_threads/cx_share01') {
+    const items = [
+      { type: 'userMessage', content: [{ type: 'text', text: 'Count the jars.' }] },
+      { type: 'agentMessage', phase: 'commentary', text: 'Looking.' },
+      { type: 'fileChange', changes: [] },
+      { type: 'agentMessage', text: 'Twelve.' },
+    ]
+    return { version: 1, title: 'Jars', turns: [{ items }] }
+  }
   if (pathname === '/api/chat_snapshots/share01') return { snapshot_name: 'claude title', ...siteReplies.claude(count) }
   if (pathname === '/_/BardChatUi/data/batchexecute') return geminiReply([[null, geminiTurns(count), [true, 'gemini title']]])
   if (pathname === '/api/v0/share/content')

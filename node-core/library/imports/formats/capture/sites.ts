@@ -10,6 +10,7 @@ import { claude } from '../claude/claude.ts'
 import { deepseek } from '../deepseek/deepseek.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { grok } from '../grok/grok.ts'
+import { codexShareIn } from './codex-share.ts'
 import { chatgptShareIn } from './turbo-stream.ts'
 
 export interface Parsed {
@@ -40,7 +41,9 @@ async function importEntry(format: Format, entry: object, leaf: unknown, context
 }
 
 export const readChatgpt: Reader = async ({ replies, id, shared }, context) => {
-  const pages = shared ? [chatgptShareIn(replies[0] ?? '')] : replies.map(parseOrUndefined)
+  const pages = shared
+    ? [codexShareIn(parseOrUndefined(replies[0])) ?? chatgptShareIn(replies[0] ?? '')]
+    : replies.map(parseOrUndefined)
   const [newest] = pages
   const key = shared ? shareKey(id ?? textAt(newest, 'conversation_id')) : (textAt(newest, 'conversation_id') ?? id)
   const entry = { ...objectOf(newest), conversation_id: key, linear_conversation: undefined }

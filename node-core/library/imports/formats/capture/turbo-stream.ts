@@ -1,7 +1,7 @@
 /** Reads the conversation that ChatGPT embeds in a share page, in React Router's turbo-stream encoding. */
 
 import { attempt } from '../../../../contract/attempt.ts'
-import { captureLimits, listAt, parseOrUndefined, valueAt } from '../../../../contract/capture.ts'
+import { captureLimits, listAt, parseOrUndefined, textAt, valueAt } from '../../../../contract/capture.ts'
 
 const MAX_DEPTH = 100
 const CALL = 'streamController.enqueue("'
@@ -39,8 +39,16 @@ function expand(table: readonly unknown[]): unknown {
   return attempt(() => at(0, 0))
 }
 
+/** A single answer that was shared as `/s/t_…` is a post, with the messages as its attachment. */
+function postIn(route: unknown): object | undefined {
+  const post = valueAt(route, 'postWithProfile', 'post')
+  const slices = listAt(post, 'attachments').filter((one) => textAt(one, 'kind') === 'message_slice')
+  const messages = slices.flatMap((one) => listAt(one, 'messages')).map((one, at) => ({ id: `message-${at}`, ...Object(one) }))
+  return messages.length > 0 ? { conversation_id: textAt(post, 'id'), title: textAt(post, 'text'), messages } : undefined
+}
+
 export function chatgptShareIn(html: string): unknown {
   const table = listAt(parseOrUndefined(streamOf(html).split('\n', 1)[0]))
   const routes = Object.values(valueAt(expand(table), 'loaderData') ?? {})
-  return routes.map((route) => valueAt(route, 'serverResponse', 'data')).find(Boolean)
+  return routes.map((route) => valueAt(route, 'serverResponse', 'data') ?? postIn(route)).find(Boolean)
 }

@@ -1,10 +1,11 @@
 /** Reads the tool calls whose input is what Claude shows to the person: drafts, cards and visuals. Each becomes one artifact. */
 import type { DocumentVersion, Json, JsonObject } from '../../../../contract/content.ts'
-import { arr, obj, objects, str, text } from '../fields.ts'
+import { claudeChart } from '../../../../text/chart-table.ts'
+import { obj, objects, str, text } from '../fields.ts'
 import { parsedJson } from '../message-builders.ts'
+import { cardList } from './card-list.ts'
 
 const MARKDOWN = 'text/markdown'
-const MAX_DEPTH = 6
 
 /** The model sometimes writes `variants` as JSON text, or the one draft beside it. */
 function draftsIn(input: JsonObject): string {
@@ -14,25 +15,6 @@ function draftsIn(input: JsonObject): string {
     .flatMap(({ label, subject, body }) => [text(label) && `### ${label}`, text(subject) && `**${subject}**`, body])
     .filter(Boolean)
     .join('\n\n')
-}
-
-/** A card, such as a recipe or an itinerary, as a list with one line for each of its records. */
-function cardLines(value: Json, depth = 0): string[] {
-  if (value === null || depth > MAX_DEPTH) return []
-  const list = arr(value)
-  if (list) return list.flatMap((one) => cardLines(arr(one) ? { one } : one, depth))
-  const fields = Object.entries(obj(value) ?? { value }).flatMap(([name, field]) =>
-    /(?:^|_)id$|itude$/.test(name) ? [] : [field],
-  )
-  const words = fields.filter((field) => text(field) || typeof field === 'number').join(' · ')
-  const inner = fields.flatMap((field) => (typeof field === 'object' ? cardLines(field, depth + 1) : []))
-  return words ? [`- ${words}`, ...inner.map((line) => `  ${line}`)] : inner
-}
-
-/** A recipe's steps name an ingredient by its id, as `{0001}`. */
-function withIngredients(card: string, input: JsonObject): string {
-  const names = new Map(objects(input['ingredients']).map(({ id, name }) => [`{${id}}`, text(name)]))
-  return card.replace(/\{\w{1,20}\}/g, (mark) => names.get(mark) ?? mark)
 }
 
 export const isWidgetTool = (name: string): boolean => /(?:^|:|__)show_widget$/.test(name)
@@ -68,7 +50,7 @@ export class Cards {
       return { type: 'artifact', id, kind, text: content, raw: input, ...(title && { title }) }
     }
     if (/^message_compose_v\d+$/.test(name)) return card(draftsIn(input))
-    if (/^\w+_display_v\d+$/.test(name)) return card(withIngredients(cardLines(input).join('\n'), input))
+    if (/^\w+_display_v\d+$/.test(name)) return card(claudeChart(input) || cardList(input))
     const widget = isWidgetTool(name) ? widgetOf(input) : undefined
     return card(widget?.text, widget?.kind)
   }

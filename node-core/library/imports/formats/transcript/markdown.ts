@@ -11,14 +11,14 @@ import type { Format, FormatContext } from '../format.ts'
 import { projectAt, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
-import { buildMessage } from '../shared/linear.ts'
 import { markdownText } from '../shared/markdown-lines.ts'
 import { showReplies } from '../shared/replies.ts'
 import { addUnknown } from '../shared/unknown.ts'
 import { separateSurroundings } from './around.ts'
-import { separateSummaries, withLabelsOnOwnLines, withoutControls } from './copied.ts'
+import { separateSummaries, withLabelsOnOwnLines } from './copied.ts'
 import { agentIn, isBrowserExport, separateExported } from './exporters.ts'
 import { markQuotedLabels } from './fences.ts'
+import { addFirstPrompt } from './first-prompt.ts'
 import { isOpencodeExport } from './opencode.ts'
 import { separateBlocks, specStoryAgent, specStoryLines } from './specstory.ts'
 import { adoptStoredIds, nameService, wholeText } from './stored-ids.ts'
@@ -101,14 +101,6 @@ function cutsIn(
   return { cuts: possible.filter(({ at }) => roles[at]), possible, doubts }
 }
 
-/** A selection that starts in the first prompt lacks that prompt's hidden label. The other messages keep their ids. */
-function addUnlabelledPrompt(conversation: Conversation, text: string): void {
-  const [first] = conversation.messages
-  if (first?.role !== 'assistant' || !text) return
-  first.parent = `${first.id}-prompt`
-  conversation.messages.unshift(buildMessage('user', [{ type: 'text', text: withoutControls(text) }], { id: first.parent }))
-}
-
 /** Undefined if the speakers are neither certain nor named in the context's answer. */
 export async function readTranscript(text: string, context: FormatContext): Promise<Conversation | undefined> {
   const read = linesOf(text)
@@ -135,7 +127,7 @@ export async function readTranscript(text: string, context: FormatContext): Prom
   // Some programs give every export the same heading.
   if (agentIn(text) === 'codex' || exportHeading.test(conversation.title ?? ''))
     put(conversation, 'title', fallbackTitle(conversation, undefined))
-  if (speakers.assistant.isSpoken) addUnlabelledPrompt(conversation, preamble)
+  addFirstPrompt(conversation, before, speakers)
   // The same text may be stored as one message. That becomes a branch, and keeps its notes.
   const whole = wholeText(text)
   if (whole && (await context.find?.(whole.source, whole.key))) {

@@ -119,3 +119,26 @@ describe('copied text', () => {
     expect(await listed()).toMatchObject([{ messages: 4, branches: 0 }])
   })
 })
+
+describe('a first prompt with another label', () => {
+  const rest = (mark: (name: string) => string) =>
+    `${mark('Assistant')}In May.\n\n${mark('User')}Why?\n\n${mark('Assistant')}Frost.`
+  const heading = (name: string) => `## ${name}\n\n`
+  const bold = (name: string) => `**${name}:** `
+
+  it.each([
+    ['Question', heading],
+    ['Initial request', heading],
+    ['Ada', bold],
+    ['Task', (name: string) => `${name}: `],
+  ])('is kept under the label “%s”', async (name, mark) => {
+    const said = await saidIn(`# Beans\n\nDate: 2026-05-01\n\n${mark(name)}When do I sow?\n\n${rest(mark)}`)
+    expect(said).toEqual(['user: When do I sow?', 'assistant: In May.', 'user: Why?', 'assistant: Frost.'])
+  })
+
+  it('is set aside with a warning if it has no label', async () => {
+    const { report } = await store.run(sourceOf({ 'a.md': `When do I sow?\n\n${rest(heading)}` }))
+    expect((await units())[0]).toMatchObject({ text: 'In May.', setAside: true })
+    expect(JSON.stringify(report)).toContain('layout')
+  })
+})

@@ -19,7 +19,11 @@ it.each([
     'Yes\n\nNo',
   ],
   ['the branch that the data chooses', '{#each [{a:1},{}] as x}{#if x.a}Yes{:else}No{/if}{/each}', 'Yes\n\nNo'],
-  ['a chart', '<Chart content={{chartType:"bar",series:[{label:"Heat"}],data:[{m:"May",v:3}]}}/>', 'Heat\n\n- May · 3'],
+  [
+    'a chart',
+    '<Chart content={{chartType:"bar",series:[{label:"Heat"}],data:[{m:"May",v:3}]}}/>',
+    '| m | Heat |\n| --- | --- |\n| May | 3 |',
+  ],
   [
     'indented Markdown and code',
     '<box gap=2>\n    - a\n      - b\n\n    ```js\n    <row>{x}</row>\n    ```\n</box>',

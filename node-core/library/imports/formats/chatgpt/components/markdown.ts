@@ -1,5 +1,6 @@
 /** Writes ChatGPT's components as Markdown. */
 import { attempt } from '../../../../../contract/attempt.ts'
+import { chatgptChart } from '../../../../../text/chart-table.ts'
 import { arr, lookUp, obj, objects } from '../../fields.ts'
 import { proseMatches } from '../../shared/markdown-lines.ts'
 import { kindsIn } from '../../shared/unknown.ts'
@@ -53,6 +54,10 @@ const options: Writer = (inside, attribute) => listed(attribute('options')) + in
 const codeBlock: Writer = (inside, attribute) =>
   block(`\`\`\`\`${shown(attribute('language'))}\n${shown(attribute('content', 'code', 'value')) || inside.trim()}\n\`\`\`\``)
 const chart: Writer = (_, attribute) => {
+  const table = chatgptChart(
+    attribute('content') ?? { series: attribute('series'), data: attribute(...dataAttributes), xKey: attribute('xKey') },
+  )
+  if (table) return block(table)
   const { meta, series, data } = obj(attribute('content')) ?? {}
   const names = objects(series ?? attribute('series')).map(({ label = null }) => label)
   return block(wordsIn([meta ?? null, names]).join(' · ')) + listed(data ?? attribute(...dataAttributes))
