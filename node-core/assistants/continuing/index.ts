@@ -1,2 +1,2 @@
 /** The interface of continuations for other features. */
-export { withoutAuthority } from './history.ts'
+export { withoutAuthority } from '../../contract/library/history.ts'
