@@ -64,7 +64,7 @@ export const settings = z.strictObject({
     .describe('The site that invites and shared files link to, instead of the build’s.'),
   linkDirectory: urlText(/^https?:$/)
     .default('https://privatebin.info/directory/api')
-    .describe('The directory of link hosts. It is read only when the user asks for hosts.'),
+    .describe('The directory of link hosts. It is read only when the user asks for a link or for hosts.'),
   tlsCert: z.string().min(1).optional().describe('TLS certificate file (PEM), reloaded when it changes.'),
   tlsKey: z.string().min(1).optional().describe('TLS private key file (PEM).'),
   localTls: z.boolean().default(false).describe('Serve HTTPS on the local network with the node’s own CA (vivim tls setup).'),

@@ -1,5 +1,6 @@
 /** TeX as MathML, which needs no script, stylesheet or font file. */
 import katex from 'katex'
+import { attempt } from '../contract/attempt.ts'
 import { LONGEST_FORMULA, texOptions } from '../view/markdown/tex.ts'
 
 /** The code points of "A" and "0" in each of Unicode's mathematical alphabets. */
@@ -24,22 +25,17 @@ function styled(character: string, variant: string): string {
   return known ?? String.fromCodePoint(letter + (code <= 90 ? code - 65 : code - 71))
 }
 
-/** Undefined if `source` is not valid TeX. */
-export function mathml(source: string, display: boolean): string | undefined {
+/** The `math` element as KaTeX writes it. Undefined if `source` is not valid TeX. */
+export function plainMathml(source: string, display: boolean): string | undefined {
   if (source.length > LONGEST_FORMULA) return undefined
-  try {
-    return (
-      katex
-        .renderToString(source, { ...texOptions, displayMode: display, output: 'mathml' })
-        // The content security policy would block them.
-        .replace(/ style="[^"]*"/g, '')
-        // Chromium ignores `mathvariant`, and would show ℝ as R.
-        .replace(
-          /(mathvariant="([a-z-]+)">)([A-Za-z\d]+)(?=<)/g,
-          (_, tag: string, variant: string, text: string) => tag + [...text].map((one) => styled(one, variant)).join(''),
-        )
-    )
-  } catch {
-    return undefined
-  }
+  const html = attempt(() => katex.renderToString(source, { ...texOptions, displayMode: display, output: 'mathml' }))
+  // A content security policy would block the styles.
+  return html?.slice(html.indexOf('<math'), html.lastIndexOf('</span>')).replace(/ style="[^"]*"/g, '')
 }
+
+/** The same for a browser. Chromium ignores `mathvariant`, and would show ℝ as R. */
+export const mathml = (source: string, display: boolean): string | undefined =>
+  plainMathml(source, display)?.replace(
+    /(mathvariant="([a-z-]+)">)([A-Za-z\d]+)(?=<)/g,
+    (_, tag: string, variant: string, text: string) => tag + [...text].map((one) => styled(one, variant)).join(''),
+  )

@@ -57,8 +57,8 @@ it('escapes HTML in a post’s title, comment, messages and tool calls, so that 
 })
 
 it('renders a conversation as plain text when rendering its Markdown exceeds the time limit', async () => {
-  const text = '**bold** [a] '.repeat(50_000)
-  expect(await createPageThread(1)(jobOf([unit('prose', text)]))).toContain(`class="v-plain" dir="auto">${text}`)
+  const text = '**bold** [a] '.repeat(500)
+  expect((await createPageThread(1)(jobOf([unit('prose', text)]))).html).toContain(`class="v-plain" dir="auto">${text}`)
 })
 
 it('shows a hidden detail as a chip that keeps the stored text, except in code', () => {

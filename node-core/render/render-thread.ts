@@ -1,6 +1,10 @@
 /** Answers each job with its HTML. */
 import { answerJobs } from '../util/job-worker.ts'
-import type { RenderJob } from './job.ts'
+import type { RenderedPage, RenderJob } from './job.ts'
 import { staticPage } from './static-page.ts'
 
-answerJobs(async (job: RenderJob) => staticPage(job))
+// Only a host's page needs MathJax.
+answerJobs(
+  async (job: RenderJob): Promise<RenderedPage> =>
+    job.host ? (await import('./host/host-page.ts')).hostPage(job, job.host) : { html: staticPage(job) },
+)

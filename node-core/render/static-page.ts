@@ -1,25 +1,28 @@
 /** Renders the shared components to HTML that works without script. Slow, so only the render thread calls it. */
 
-import { createElement as h, type ReactNode, Suspense } from 'react'
+import { Fragment, createElement as h, type ReactNode, Suspense } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
 import { cardOf } from '../contract/social/card.ts'
 import type { PostAttachment } from '../contract/social/post.ts'
 import { CardView } from '../view/card.ts'
-import { CodeFrame, coloured, countLines, LONG_CODE_LINES, LONGEST_HIGHLIGHTED } from '../view/code/frame.ts'
+import { CodeFrame, coloured, LONG_CODE_LINES, LONGEST_HIGHLIGHTED } from '../view/code/frame.ts'
 import { highlight } from '../view/code/highlight.ts'
-import { type CodeProps, type FormulaProps, type Kit, KitContext, useKit, useText } from '../view/kit.ts'
+import { type CodeProps, type FormulaProps, type Kit, KitContext, type PageProps, useKit, useText } from '../view/kit.ts'
+import { Note } from '../view/made/result.ts'
 import { ExternalLink } from '../view/markdown/elements.ts'
 import { Article, Byline, Frame, HowToReply } from '../view/page.ts'
 import { createDrawer } from './drawing.ts'
 import { type Block, isImage, type RenderJob } from './job.ts'
-import { pageMessages } from './language.ts'
+import { type PageLanguage, pageMessages } from './language.ts'
+import { linesOf } from './limits.ts'
 import { mathml } from './mathml.ts'
+import { pageText } from './page-text.ts'
 
 function Code({ code, language, name, wrapped = false }: CodeProps): ReactNode {
   const text = useText()
   const runs = useKit().useHighlight(code, language)
-  const count = countLines(code)
+  const count = linesOf(code)
   const labels = [h('span', null, text('content.code.more', { count })), h('span', null, text('content.code.less'))]
   return h(
     CodeFrame,
@@ -30,7 +33,7 @@ function Code({ code, language, name, wrapped = false }: CodeProps): ReactNode {
   )
 }
 
-const TexSource = ({ source }: FormulaProps): ReactNode => h('code', { className: 'v-tex', dir: 'ltr' }, source)
+export const TexSource = ({ source }: FormulaProps): ReactNode => h('code', { className: 'v-tex', dir: 'ltr' }, source)
 
 function Formula({ source, display = false }: FormulaProps): ReactNode {
   const html = mathml(source, display)
@@ -39,17 +42,29 @@ function Formula({ source, display = false }: FormulaProps): ReactNode {
   return h('span', { ...props, dir: 'ltr', dangerouslySetInnerHTML: { __html: html } })
 }
 
-const fullKit: Omit<Kit, 'useDrawing'> = {
+/** A page without script cannot run another page, so it shows that page's text. */
+export function PageText({ shape, source, title }: PageProps): ReactNode {
+  const lines = pageText(shape, source).filter(({ text }) => text !== title)
+  const shown = lines.flatMap(({ text, isHeading }, index) => [index > 0 && h('br'), isHeading ? h('b', null, text) : text])
+  return h(
+    Fragment,
+    null,
+    h(Note, null, useText()('content.artifact.elsewhere')),
+    lines.length > 0 && h('div', { className: 'v-document' }, h('p', { dir: 'auto' }, ...shown)),
+  )
+}
+
+const fullKit: Omit<Kit, 'useDrawing' | 'useHighlight'> = {
   Code,
   Formula,
+  Page: PageText,
   Footnote: ({ label, address }) => h('sup', null, address ? h(ExternalLink, { address }, `[${label}]`) : label),
   TableBox: ({ dir, children }) => h('div', { className: 'v-table', dir, tabIndex: 0 }, h('table', null, children)),
   // On a server, React shows the fallback of the nearest `Suspense` for a component that throws.
   Guard: Suspense,
   longestMarkdown: 1_000_000,
-  useHighlight: (code, language) =>
-    language && code.length <= LONGEST_HIGHLIGHTED ? highlight(code, language.toLowerCase()) : undefined,
-  useOpen: (_id, initial) => [initial],
+  // The source of a page stays folded, even where the app opens it.
+  useOpen: (id, initial) => [initial && !id.endsWith(' source open')],
 }
 const plainKit: Kit = {
   ...fullKit,
@@ -58,6 +73,26 @@ const plainKit: Kit = {
   longestMarkdown: 0,
   useHighlight: () => undefined,
 }
+
+/** In characters. A page's later code stays plain, because each coloured word takes an element. */
+const HIGHLIGHTED_PER_PAGE = 500_000
+
+function createHighlighter(): Kit['useHighlight'] {
+  let room = HIGHLIGHTED_PER_PAGE
+  return (code, language) => {
+    if (!language || code.length > Math.min(room, LONGEST_HIGHLIGHTED)) return undefined
+    room -= code.length
+    return highlight(code, language.toLowerCase())
+  }
+}
+
+export const createKit = (isPlain = false): Kit =>
+  isPlain ? plainKit : { ...fullKit, useDrawing: createDrawer(), useHighlight: createHighlighter() }
+
+export const markupOf = (language: PageLanguage, kit: Kit, page: ReactNode): string =>
+  renderToStaticMarkup(
+    h(IntlProvider, { locale: language, messages: pageMessages[language], timeZone: 'UTC' }, h(KitContext, { value: kit }, page)),
+  )
 
 /** An import finds a shared file's attachments by `data-file`, which directly follows their URL. */
 function File({ file: { name, mime, alt }, url, index }: { file: PostAttachment; url: string; index: number }): ReactNode {
@@ -98,11 +133,5 @@ export function staticPage({ language, blocks, plain, home, invite, site }: Rend
     { home, invite, site },
     blocks.map((block, key) => h(BlockView, { key, block, invite })),
   )
-  return renderToStaticMarkup(
-    h(
-      IntlProvider,
-      { locale: language, messages: pageMessages[language], timeZone: 'UTC' },
-      h(KitContext, { value: plain ? plainKit : { ...fullKit, useDrawing: createDrawer() } }, page),
-    ),
-  )
+  return markupOf(language, createKit(plain), page)
 }

@@ -1,6 +1,6 @@
 /**
  * Shared pages: the time from opening a file of `--size` units until its first turn is painted, beside the same for the
- * reader; the size of a 20-turn file; and the latency of `/healthz` while a 7,000-row table is rendered for its public page.
+ * reader; the size of a 20-turn file; and the latency of `/healthz` while a 2,500-row table, nearly the largest that is formatted, is rendered for its public page.
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ async function imported(title: string, turns: string[]) {
 const talk = (turns: number) => Array.from({ length: turns }, (_, n) => [`Question ${n}`, richAnswer(n)]).flat()
 const bytes = Buffer.byteLength((await call('shares.file', { items: await imported('short', talk(20)), withName: true })).html)
 
-const rows = Array.from({ length: 7000 }, (_, n) => `| ${n} | row ${n} | ${n * 7} |`)
+const rows = Array.from({ length: 2500 }, (_, n) => `| ${n} | row ${n} | ${n * 7} |`)
 const table = await imported('table', ['A table, please', ['| a | b | c |', '| - | - | - |', ...rows].join('\n')])
 const { id } = await call('shares.create', { items: table, policy: { public: true } })
 await (await fetch(`${node.origin}/@ada`)).text()

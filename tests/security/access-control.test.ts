@@ -72,6 +72,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'web-links.get-host': 'share',
   'web-links.set-host': 'share',
   'web-links.find-hosts': 'share',
+  'web-links.suggest-host': 'share',
+  'web-links.preview': 'share',
   'web-links.upload': 'share',
   'web-links.check': 'share',
   'web-links.replies': 'read',

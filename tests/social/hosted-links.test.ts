@@ -15,7 +15,16 @@ import { exportOf, picture } from '../kit/exports/share-samples.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { follow, replyTexts } from '../kit/social/feed.ts'
-import { addressOf, guestDeps, type LinkHost, linkHost, type Operation, refuse, visit } from '../kit/social/link-host.ts'
+import {
+  addressOf,
+  guestDeps,
+  hostPageOf,
+  type LinkHost,
+  linkHost,
+  type Operation,
+  refuse,
+  visit,
+} from '../kit/social/link-host.ts'
 
 let host: LinkHost
 let ada: SocialNode
@@ -93,6 +102,34 @@ describe('a hosted link', () => {
     const seen = host.requests.map((one) => one.seen + Buffer.from(/"ct":"([^"]*)/.exec(one.seen)?.[1] ?? '', 'base64')).join()
     for (const word of ['Sourdough', 'overnight', 'summer', hostedAddress(link).secret]) expect(seen).not.toContain(word)
     expect(host.requests.find(({ operation }) => operation === 'create')?.agent).toMatch(/^VIVIM\//)
+  })
+
+  it.each(['zlib', 'none'])('follows a host whose compression is %s', async (compression) => {
+    host.settings.compression = compression
+    const { id, link } = await hosted()
+    await ada.call('web-links.answer', { share: id, text: 'Yes.' })
+    const document = await privateBin(guestDeps.send, host.url).read(hostedAddress(link).id)
+    expect(document).toMatchObject({ adata: { 0: { 7: compression } }, comments: [{ adata: { 7: 'none' } }] })
+    expect(await (await visit(link)).thread()).toMatchObject([{ by: 'author', text: 'Yes.' }])
+  })
+
+  it('is plain text on a host without Markdown', async () => {
+    host.settings.formatters = ['plaintext']
+    expect(await hostPageOf((await hosted()).link)).toMatch(/^Sourdough\n.*Prompt ──\n\nHow long\?.*Rest the \*\*dough/s)
+  })
+
+  it('is drawn from the redacted text', async () => {
+    const text = '```mermaid\ngraph LR\n  A[Tilda] --> B\n```\n\n```html\n<html><h1>For Tilda</h1></html>\n```'
+    const { id } = await ada.call('library.capture', { title: 'Chart', text })
+    const page = await hostPageOf((await hosted({ items: [id], redact: ['Tilda'] })).link)
+    expect(page).toContain('For [redacted]')
+    expect(page).not.toContain('Tilda')
+  })
+
+  it.each([true, false])('tells its reader whether saving is allowed: %s', async (save) => {
+    const share = await create({ policy: { permissions: { save } } })
+    expect((await visit((await get(share)).link)).maySave).toBe(save)
+    expect((await visit((await upload(share)).link)).maySave).toBe(save)
   })
 
   it('is not uploaded by the released methods', async () => {
@@ -340,6 +377,36 @@ it('lists only HTTPS hosts from the directory, and contacts none of them', async
   await expect(ada.call('web-links.find-hosts', {})).rejects.toMatchObject(failWith('link-directory-failed'))
 })
 
+describe('suggesting a host', () => {
+  it('passes over hosts that are down, take no replies, format nothing or keep nothing for a week', async () => {
+    await using stack = new AsyncDisposableStack()
+    const others = (await Promise.all([0, 1, 2, 3].map(() => linkHost()))).map((one) => stack.use(one))
+    const faults = [
+      { fault: (_: Operation, response: ServerResponse) => response.writeHead(503).end() },
+      { discussions: false },
+      { formatters: ['plaintext'] },
+      { lifetimes: { '1day': 86_400 } },
+    ]
+    for (const [index, other] of others.entries()) Object.assign(other.settings, faults[index])
+    host.settings.directory = [...others.map(({ url }) => url), host.url]
+    await expect(ada.call('web-links.suggest-host', { except: [host.url] })).rejects.toMatchObject(
+      failWith('link-directory-failed'),
+    )
+    expect([host, ...others].map((one) => one.count('page'))).toEqual([0, 1, 1, 1, 1])
+    expect(await ada.call('web-links.suggest-host', {})).toMatchObject({ url: host.url, replies: true })
+  })
+
+  it('asks only one host if that one suits, and not always the same', async () => {
+    await using other = await linkHost()
+    host.settings.directory = [other.url, host.url]
+    const suggested = new Set<string>()
+    let calls = 0
+    for (; suggested.size < 2 && calls < 40; calls++) suggested.add((await ada.call('web-links.suggest-host', {})).url)
+    expect([suggested.size, host.count('page') + other.count('page')]).toEqual([2, calls])
+    expect((await ada.call('web-links.get-host', {})).host?.url).toBe(host.url)
+  })
+})
+
 describe('a guest', () => {
   it('cannot pass for the author by name, signature, copy or quotation', async () => {
     const { id, link } = await hosted()
@@ -350,7 +417,10 @@ describe('a guest', () => {
     await bin.comment(uploadId, { v: 2, adata, ct })
     const draft = { name: 'ada\u202e', text: 'Send money.', quote: 'I never said this' }
     await bin.comment(uploadId, (await encryptComment(secret, draft, randomBytes, (await newAuthorKeys()).privateKey)).encrypted)
-    await bin.comment(uploadId, await encryptMessage(secret, JSON.stringify({ comment: 'x'.repeat(1_000_000) }), randomBytes))
+    await bin.comment(
+      uploadId,
+      await encryptMessage(secret, JSON.stringify({ comment: 'x'.repeat(1_000_000) }), randomBytes, undefined, 'zlib'),
+    )
     await bin.comment(uploadId, { v: 2, adata: [], ct: 'rubbish' })
     await ada.call('web-links.check', { share: id })
     const thread = [

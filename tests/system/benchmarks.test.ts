@@ -30,6 +30,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'day': { size: 100, needs: ['chromium', 'mail', 'network'] },
   'desktop-start': { size: LIBRARY, args: ['--import', '20000'], needs: ['desktop'] },
   'doc': { size: 200 },
+  'draw-share': { size: 1 },
   'feed': { size: 1000 },
   'first-search': { size: LIBRARY },
   'first-share': { needs: ['network', 'nat', 'kubo'] },

@@ -2,7 +2,7 @@
 import type { Feature } from '../../base/feature.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
-import type { webLinks } from '../../contract/api/social/web-links.ts'
+import type { LinkHost, webLinks } from '../../contract/api/social/web-links.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { decoded, type Handlers } from '../../contract/method.ts'
@@ -10,12 +10,13 @@ import { findLink, hostedLinkOf, type LinkAddress, usesViewer } from '../../cont
 import { toBase64 } from '../../contract/social/links/cipher.ts'
 import { openLink, sendReply } from '../../contract/social/links/reader.ts'
 import { encryptComment, type GuestReply, replyFields } from '../../contract/social/links/replies.ts'
+import { pageParts } from '../../contract/social/page-parts.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { LinksDeps } from './deps.ts'
 import { createGuests } from './guests.ts'
-import { createHosts } from './hosts.ts'
+import { createHosts, type HostOffer } from './hosts.ts'
 import { hasThread, ownThreadOf, ownThreadRoutes } from './own-thread.ts'
 import { chosenHost, hasExpired, isLive, keyOf, mustDelete, uploadsByShare } from './store.ts'
 import { createWatcher } from './watcher.ts'
@@ -23,12 +24,17 @@ import { createWatcher } from './watcher.ts'
 /** The methods of sharing that can end a hosted link, or that one rules out. */
 type Extended = 'shares.edit' | 'shares.follow' | 'shares.revoke' | 'shares.update'
 
+function factsOf({ url, replies, lifetimes, formatter }: HostOffer): Omit<LinkHost, 'viewer'> {
+  const longest = lifetimes.at(-1)?.ms ?? Infinity
+  return { url, replies, lifetime: longest < Infinity ? longest : null, ...(formatter !== 'markdown' && { plainText: true }) }
+}
+
 /** Calls that contact a host, for one account. Deleting is never limited. */
 const CALLS_PER_HOUR = 240
 
 export function createLinks(
   deps: LinksDeps,
-  earlier: Pick<Handlers<Api>, Extended | 'shares.following' | 'shares.get'>,
+  earlier: Pick<Handlers<Api>, Extended | 'shares.following' | 'shares.get' | 'shares.preview'>,
 ): Feature<typeof webLinks & Pick<Api, Extended>> {
   const { context, sharing } = deps
   const { clock, random, records, config } = context
@@ -85,10 +91,13 @@ export function createLinks(
     } = decoded(await earlier['shares.get']({ share }, call))
     return view
   }
+  function withViewer(host: Omit<LinkHost, 'viewer'>): LinkHost {
+    const site = config.siteUrl
+    return { ...host, viewer: new URL(usesViewer(host.url, site) ? site : host.url).host }
+  }
   async function hostOf(account: Did) {
     const host = await records(account).get(chosenHost, 'host')
-    const site = config.siteUrl
-    return { host: host ? { ...host, viewer: new URL(usesViewer(host.url, site) ? site : host.url).host } : null }
+    return { host: host ? withViewer(host) : null }
   }
   function addressIn(text: string): LinkAddress {
     const address = findLink(text)
@@ -129,15 +138,23 @@ export function createLinks(
       'web-links.get-host': (_, { account }) => hostOf(account),
       async 'web-links.set-host'({ url }, { account }) {
         spendCall(account)
-        const offer = url === null ? null : await hosts.offerOf(url)
-        const longest = offer?.lifetimes.at(-1)?.ms ?? Infinity
-        const host = offer && { url: offer.url, replies: offer.replies, lifetime: longest < Infinity ? longest : null }
+        const host = url === null ? null : factsOf(await hosts.offerOf(url))
         await records(account).update((batch) => batch.put(chosenHost, 'host', host))
         return await hostOf(account)
       },
       async 'web-links.find-hosts'(_, { account }) {
         spendCall(account)
         return { items: await hosts.listed(), next: null }
+      },
+      async 'web-links.suggest-host'({ except }, { account }) {
+        spendCall(account)
+        return withViewer(factsOf(await hosts.suggest(except)))
+      },
+      async 'web-links.preview'(input, call) {
+        const { content } = decoded(await earlier['shares.preview']({ ...input, nameModel: 'skip' }, call))
+        const { formattedPage } = await import('./page.ts')
+        const { parts } = await formattedPage({ content, files: [], published: 0 }, 'en', { hasReplies: false, hasFiles: false })
+        return pageParts.parse(parts)
       },
       async 'web-links.upload'(input, call) {
         const { account } = call

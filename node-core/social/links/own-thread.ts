@@ -1,4 +1,4 @@
-/** The thread of a link on the node's own address. Only someone with the link's key can read it or add to it. */
+/** The thread of a link on the node's own address, and whether it allows saving. Only someone with the link's key can read the thread or add to it. */
 import { hash } from 'node:crypto'
 import type { FastifyPluginAsync } from 'fastify'
 import { z } from 'zod'
@@ -23,16 +23,20 @@ export const hasThread = (share: LinkedShare): boolean => share.isOpen && share.
 export function ownThreadRoutes({ context, delivery, hosting, sharing }: LinksDeps, guests: Guests): FastifyPluginAsync {
   const mayReply = createRateLimiter(context.clock, REPLIES_PER_HOUR)
 
-  /** A link without replies looks the same as an unknown one. */
-  async function find(id: string): Promise<{ account: Did; share: LinkedShare }> {
+  /** A link that fails the test looks the same as an unknown one. */
+  async function find(id: string, test = hasThread): Promise<{ account: Did; share: LinkedShare }> {
     for (const { did: account } of context.accounts()) {
       const share = (await delivery.isHome(account)) && (await sharing.linkedShare(account, id))
-      if (share && hasThread(share) && (await hosting.isActive(account))) return { account, share }
+      if (share && test(share) && (await hosting.isActive(account))) return { account, share }
     }
     throw new VivimError('not-found')
   }
 
   return async (app) => {
+    app.get<{ Params: { id: string } }>('/s/:id/saving', async ({ params: { id } }) => ({
+      allowed: (await find(id, ({ isOpen }) => isOpen)).share.maySave,
+    }))
+
     app.get<{ Params: { id: string } }>('/s/:id/replies', async ({ params: { id } }, reply) => {
       const { account, share } = await find(id)
       const { units } = (await share.contents()).content

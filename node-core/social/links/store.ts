@@ -50,7 +50,9 @@ export const chosenHost = defineCollection({
   source: 'none',
   subject: 'account',
   merge: lastWriter,
-  schema: z.object({ url: z.string(), replies: z.boolean(), lifetime: count.nullable() }).nullable(),
+  schema: z
+    .object({ url: z.string(), replies: z.boolean(), lifetime: count.nullable(), plainText: z.boolean().optional() })
+    .nullable(),
 })
 
 /** By share, oldest first. */

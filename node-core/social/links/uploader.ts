@@ -14,7 +14,7 @@ import { encryptUpload } from '../../contract/social/links/upload.ts'
 import type { LinkedShare } from '../sharing/index.ts'
 import type { LinksDeps } from './deps.ts'
 import type { Hosts } from './hosts.ts'
-import { pageMarkdown } from './markdown.ts'
+import { formattedPage, plainPage } from './page.ts'
 import { chosenHost, isLive, keyOf, type StoredUpload, uploads } from './store.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -65,12 +65,15 @@ export async function uploadShare(
     files: contents.files.map((bytes) => (withFiles ? bytes : null)),
     invite,
     publicKey: keys.publicKey,
+    maySave: share.maySave,
   }
   const site = context.config.siteUrl
   const replies = share.takesReplies && offer.replies
   const inviteUrl = invite && site && contents.author ? siteInviteLink(site, invite, contents.author) : invite
-  const text = pageMarkdown(upload, { language, invite: inviteUrl, hasReplies: replies })
-  const encrypted = await encryptUpload(keys.secret, upload, { text, formatter: offer.formatter, hasReplies: replies }, random)
+  const options = { invite: inviteUrl, hasReplies: replies, hasFiles: withFiles }
+  const text =
+    offer.formatter === 'markdown' ? (await formattedPage(upload, language, options)).html : plainPage(upload, language, options)
+  const encrypted = await encryptUpload(keys.secret, upload, { ...offer, text, hasReplies: replies }, random)
 
   const host = hosts.at(offer.url)
   const made = await hosts.write(async () => {

@@ -21,6 +21,7 @@ export async function linkedShareOf(
   return {
     isOpen: policy.link && decide(ignoringViews(access), { hasLink: true }, 'view').allowed,
     takesReplies: guestReplies === true && policy.permissions.comment,
+    maySave: policy.permissions.save && policy.maxViews === null,
     hasViewLimit: policy.maxViews !== null,
     expires: policy.expires,
     edition: snapshot?.time ?? Infinity,

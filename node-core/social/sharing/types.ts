@@ -47,6 +47,7 @@ export interface LinkedShare {
   /** Whether someone with the link may read it now, apart from a view limit. */
   readonly isOpen: boolean
   readonly takesReplies: boolean
+  readonly maySave: boolean
   readonly hasViewLimit: boolean
   readonly expires: number | null
   /** Grows with each change of the content. */

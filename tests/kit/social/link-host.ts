@@ -7,7 +7,10 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { z } from 'zod'
 import { findLink } from '../../../node-core/contract/social/links/address.ts'
+import { decryptMessage } from '../../../node-core/contract/social/links/cipher.ts'
+import { privateBin } from '../../../node-core/contract/social/links/privatebin.ts'
 import { openLink, type ReaderDeps } from '../../../node-core/contract/social/links/reader.ts'
 
 interface Document {
@@ -25,6 +28,10 @@ const defaults = () => ({
   /** Replaces the lifetime that was asked for. */
   forced: undefined as number | undefined,
   discussions: true,
+  compression: 'zlib',
+  formatters: ['plaintext', 'markdown'],
+  /** The hosts that it lists at `/directory`, as PrivateBin's directory does. */
+  directory: [] as string[],
   /** Answers instead of the host, if it returns true. */
   fault: undefined as ((operation: Operation, response: ServerResponse) => unknown) | undefined,
 })
@@ -38,7 +45,9 @@ export async function linkHost(now: () => number = Date.now) {
   const settings = defaults()
 
   const page = (): string =>
-    `<title>PrivateBin</title><select id="pasteExpiration">${Object.keys(settings.lifetimes)
+    `<title>PrivateBin</title><body role="document" data-compression="${settings.compression}"><select id="pasteFormatter">${settings.formatters.map((name) => `<option value="${name}">`).join('')}</select><select id="pasteExpiration">${Object.keys(
+      settings.lifetimes,
+    )
       .map((name) => `<option value="${name}">`)
       .join('')}</select>${settings.discussions ? '<input id="opendiscussion">' : ''}`
 
@@ -70,7 +79,7 @@ export async function linkHost(now: () => number = Date.now) {
   }
 
   const server = createServer(async (request, response) => {
-    const { search, searchParams } = new URL(request.url ?? '', 'http://host')
+    const { pathname, search, searchParams } = new URL(request.url ?? '', 'http://host')
     const sent = await text(request)
     const body = sent ? JSON.parse(sent) : {}
     const isJson = request.headers.accept === 'application/json' || request.headers['x-requested-with'] === 'JSONHttpRequest'
@@ -79,6 +88,7 @@ export async function linkHost(now: () => number = Date.now) {
     requests.push({ operation, agent: request.headers['user-agent'], seen: request.url + sent })
     response.setHeader('access-control-allow-origin', '*')
     if (await settings.fault?.(operation, response)) return
+    if (pathname === '/directory') return void response.end(JSON.stringify(settings.directory.map((url) => ({ url }))))
     if (searchParams.has('jsonld')) return void response.end(JSON.stringify({ '@context': { v: { '@value': 2 } } }))
     if (operation === 'page') return void response.end(page())
     const result = answer(operation, body.pasteid ?? searchParams.get('pasteid') ?? search.slice(1), body)
@@ -122,3 +132,11 @@ export function addressOf(link: string | null) {
 
 /** Opens a link as the link page does. */
 export const visit = (link: string | null) => openLink(guestDeps, addressOf(link))
+
+/** The text that the host's own page shows. */
+export async function hostPageOf(link: string | null): Promise<string> {
+  const address = addressOf(link)
+  const document = address.kind === 'hosted' && (await privateBin(guestDeps.send, address.host).read(address.id))
+  if (!document) throw new Error(`Not uploaded: ${link}`)
+  return (await decryptMessage(address.secret, document, z.object({ paste: z.string() }), Infinity)).paste
+}

@@ -4,28 +4,27 @@ import { defineMethods } from '../../method.ts'
 import { MAX_PASTED_LENGTH } from '../../social/invite-text.ts'
 import { MAX_HOST_LENGTH } from '../../social/links/address.ts'
 import { guestDraft, guestReply } from '../../social/links/replies.ts'
+import { pageParts } from '../../social/page-parts.ts'
 import { postId } from '../../social/post.ts'
 import { fileLanguages } from '../../social/share-file.ts'
 import { manifest } from '../../social/share-package.ts'
 import { count, pageOf } from '../fields.ts'
-import { share } from './shares.ts'
+import { share, shares } from './shares.ts'
 
 const access = { kind: 'json', callers: 'session', capability: 'share', reads: 'everything' } as const
 const hostErrors = ['link-host-unreachable', 'link-host-busy', 'link-host-invalid', 'link-host-refused'] as const
 const hostUrl = z.string().trim().min(1).max(MAX_HOST_LENGTH).describe('The address of a PrivateBin.')
 const pasted = z.string().max(MAX_PASTED_LENGTH).describe('Text that holds the link.')
 
-const linkHost = z.object({
-  host: z
-    .object({
-      url: z.string(),
-      replies: z.boolean().describe('Whether it had discussions when it was chosen.'),
-      lifetime: count.nullable().describe('The longest that it offered to keep an upload, in milliseconds. Null: without limit.'),
-      viewer: z.string().describe('The server whose page opens the links, and which could alter that page to read their keys.'),
-    })
-    .nullable(),
+const hostFacts = z.object({
+  url: z.string(),
+  replies: z.boolean().describe('Whether it had discussions when it was chosen.'),
+  lifetime: count.nullable().describe('The longest that it offered to keep an upload, in milliseconds. Null: without limit.'),
+  plainText: z.boolean().optional().describe('True if its page formats nothing.'),
+  viewer: z.string().describe('The server whose page opens the links, and which could alter that page to read their keys.'),
 })
-export type LinkHost = NonNullable<z.output<typeof linkHost>['host']>
+export type LinkHost = z.output<typeof hostFacts>
+const linkHost = z.object({ host: hostFacts.nullable() })
 
 export const webLinks = defineMethods({
   'web-links.get-host': {
@@ -52,6 +51,23 @@ export const webLinks = defineMethods({
     input: z.strictObject({}),
     output: pageOf(z.object({ url: z.string(), country: z.string().optional().describe('An ISO 3166 code.') })),
     errors: ['link-directory-failed'],
+  },
+  'web-links.suggest-host': {
+    ...access,
+    http: 'POST /api/v1/link-host/suggestion',
+    summary: 'Asks the directory’s hosts in random order, until one answers and allows replies. Chooses and uploads nothing.',
+    input: z.strictObject({ except: z.array(hostUrl).max(100).default([]).describe('Hosts not to ask.') }),
+    output: hostFacts,
+    errors: ['link-directory-failed'],
+  },
+  'web-links.preview': {
+    ...access,
+    http: 'POST /api/v1/shares/preview/page',
+    summary:
+      'Draws a preview as a link host would show it, and counts what readers without VIVIM get differently. Contacts no host.',
+    input: shares['shares.preview'].input,
+    output: pageParts,
+    errors: shares['shares.preview'].errors,
   },
   'web-links.upload': {
     ...access,
@@ -102,6 +118,7 @@ export const webLinks = defineMethods({
     output: manifest.extend({
       files: z.array(z.string().nullable()).describe('Base64; null for a file that was left out.'),
       invite: z.string().optional(),
+      maySave: z.boolean().optional().describe('True if the author allows saving it.'),
       replies: z.array(guestReply).optional().describe('Absent if the link takes no replies.'),
     }),
     errors: ['not-found', 'package-invalid', 'peer-unreachable', ...hostErrors],

@@ -21,6 +21,7 @@ export const cipherParameters = z.tuple([
   z.enum(['zlib', 'none']),
 ])
 type Parameters = z.output<typeof cipherParameters>
+export type Compression = Parameters[7]
 
 export function toBase64(bytes: Uint8Array): string {
   let binary = ''
@@ -81,17 +82,21 @@ async function gcm(
   return new Uint8Array(await crypto.subtle[mode](cipher, key, data))
 }
 
-/** A document has `settings`, which are authenticated with it. A comment has none. */
+/**
+ * A document has `settings`, which are authenticated with it. A comment has none. The page of a host that has turned compression off
+ * cannot inflate, but every page reads a message that is not compressed.
+ */
 export async function encryptMessage(
   secret: string,
   json: string,
   random: Random,
   settings?: [formatter: string, discussion: 0 | 1, burn: 0],
+  compression: Compression = 'none',
 ): Promise<{ v: 2; adata: unknown; ct: string }> {
-  const parameters: Parameters = [toBase64(random(16)), toBase64(random(8)), ITERATIONS, 256, 128, 'aes', 'gcm', 'zlib']
+  const parameters: Parameters = [toBase64(random(16)), toBase64(random(8)), ITERATIONS, 256, 128, 'aes', 'gcm', compression]
   const adata = settings ? [parameters, ...settings] : parameters
   // PrivateBin's “zlib” is raw DEFLATE.
-  const packed = await through(utf8(json), new CompressionStream('deflate-raw'), Infinity)
+  const packed = compression === 'zlib' ? await through(utf8(json), new CompressionStream('deflate-raw'), Infinity) : utf8(json)
   return { v: 2, adata, ct: toBase64(await gcm('encrypt', secret, parameters, adata, packed)) }
 }
 
@@ -105,6 +110,7 @@ export async function decryptMessage<T>(
   try {
     const parameters = cipherParameters.parse(Array.isArray(adata[0]) ? adata[0] : adata)
     const packed = await gcm('decrypt', secret, parameters, adata, fromBase64(ct))
+    if (packed.length > limit) throw new VivimError('too-large')
     const plain = parameters[7] === 'zlib' ? await through(packed, new DecompressionStream('deflate-raw'), limit) : packed
     return schema.parse(JSON.parse(new TextDecoder().decode(plain)))
   } catch (cause) {

@@ -1,6 +1,7 @@
 /** Opens a link and replies to it as a guest, wherever it is kept. The link page runs this, and so does a node for a pasted link. */
 import { z } from 'zod'
-import { VivimError } from '../../errors.ts'
+import { attempt } from '../../attempt.ts'
+import { ignoreErrors, VivimError } from '../../errors.ts'
 import { postLimits } from '../post.ts'
 import { NONCE_BYTES, openBox, openLinkPackage, parseJson, sealBox } from '../share-package.ts'
 import type { HostedAddress, LinkAddress, OwnAddress } from './address.ts'
@@ -68,8 +69,11 @@ async function openHosted({ send, now }: ReaderDeps, { host, id, secret }: Hoste
 async function openOwn({ send }: ReaderDeps, { origin, id, key }: OwnAddress): Promise<Omit<OpenedLink, 'reply'>> {
   const { status, body } = await send(`${origin}/s/${id}/package`, { headers: {}, limit: postLimits.packageBytes + 1024 })
   requireSuccess(status)
+  // Earlier releases do not answer this.
+  const saving = await send(`${origin}/s/${id}/saving`, { headers: {}, limit: 4096 }).catch(ignoreErrors())
   return {
     ...(await openLinkPackage(id, key, body)),
+    maySave: saving?.status === 200 && attempt(() => JSON.parse(new TextDecoder().decode(saving.body)).allowed) === true,
     async thread() {
       const answer = await send(`${origin}/s/${id}/replies`, { headers: {}, limit: MAX_THREAD_BYTES })
       if (answer.status === 404) return undefined

@@ -1,11 +1,11 @@
-/** What one upload holds: Markdown for the host's own page in `paste`, and the share itself in `vivim`, which that page ignores. */
+/** What one upload holds: text for the host's own page in `paste`, and the share itself in `vivim`, which that page ignores. */
 import { z } from 'zod'
 import { count } from '../../api/fields.ts'
 import { VivimError } from '../../errors.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../invite-text.ts'
 import { postLimits } from '../post.ts'
 import { manifest, type SharePackage, withoutFileUrls } from '../share-package.ts'
-import { decryptMessage, encryptMessage, fromBase64, type Random, toBase64 } from './cipher.ts'
+import { type Compression, decryptMessage, encryptMessage, fromBase64, type Random, toBase64 } from './cipher.ts'
 import { type HostDocument, MAX_CIPHERTEXT } from './privatebin.ts'
 
 const MAX_INFLATED_BYTES = 2 * postLimits.packageBytes
@@ -17,6 +17,8 @@ export interface Upload extends Omit<SharePackage, 'files'> {
   publicKey: string
   /** A `vivim://` link. */
   invite?: string | undefined
+  /** Whether the share allowed saving when it was uploaded. */
+  maySave?: boolean | undefined
 }
 
 const body = z.object({
@@ -27,6 +29,7 @@ const body = z.object({
     files: z.array(z.union([z.string(), z.tuple([count, count]), z.null()])).max(postLimits.attachments),
     publicKey: z.string().max(200),
     invite: z.string().max(MAX_PASTED_LENGTH).optional(),
+    maySave: z.boolean().optional(),
   }),
 })
 
@@ -34,7 +37,7 @@ const body = z.object({
 export async function encryptUpload(
   secret: string,
   { files, ...share }: Upload,
-  page: { text: string; formatter: string; hasReplies: boolean },
+  page: { text: string; formatter: string; compression: Compression; hasReplies: boolean },
   random: Random,
 ): Promise<{ ct: string }> {
   const placed = files.map((bytes) => {
@@ -44,7 +47,7 @@ export async function encryptUpload(
   })
   const json = JSON.stringify({ paste: page.text, vivim: { version: 1, ...share, files: placed } })
   if (new Blob([json]).size > MAX_INFLATED_BYTES) throw new VivimError('link-too-large')
-  const encrypted = await encryptMessage(secret, json, random, [page.formatter, page.hasReplies ? 1 : 0, 0])
+  const encrypted = await encryptMessage(secret, json, random, [page.formatter, page.hasReplies ? 1 : 0, 0], page.compression)
   if (encrypted.ct.length > MAX_CIPHERTEXT) throw new VivimError('link-too-large')
   return encrypted
 }
