@@ -2,17 +2,20 @@
 import { afterAll, beforeEach, expect, it } from 'vitest'
 import { fill, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
+import { importTurns, version } from '../kit/exports/made-chats.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { linkHost, refuse, visit } from '../kit/social/link-host.ts'
 
-const host = await linkHost()
+const [host, other] = await Promise.all([linkHost(), linkHost()])
+const nameOf = ({ url }: { url: string }): string => new URL(url).host
 const [ada, bo] = await Promise.all([
   socialNode({ handle: 'ada', settings: { linkDirectory: `${host.url}directory` } }),
   socialNode({ handle: 'bo' }),
 ])
-afterAll(() => Promise.all([ada.close(), bo.close(), host[Symbol.asyncDispose]()]))
+afterAll(() => Promise.all([ada.close(), bo.close(), host[Symbol.asyncDispose](), other[Symbol.asyncDispose]()]))
 beforeEach(async () => {
   host.reset()
+  other.reset()
   await ada.call('web-links.set-host', { url: host.url })
   host.requests.length = 0
 })
@@ -30,15 +33,73 @@ async function hosted() {
   return await ada.call('web-links.upload', { share: id })
 }
 
-it('fetches the directory only on a press', async () => {
+it('suggests one host for the first link, and uploads only once the user agrees to it by name', async () => {
   await ada.call('web-links.set-host', { url: null })
-  host.settings.fault = (_, response) => response.end('[{"url":"https://bin.example.org","country_id":"CH"}]')
-  await newPost('Anyone with the link')
+  host.settings.directory = [other.url]
+  await newPost('Someone new')
   expect(host.requests).toEqual([])
-  await press('Show hosts from PrivateBin’s directory')
-  await screen.findByRole('button', { name: 'bin.example.org · Switzerland' })
+  await user.click(screen.getByRole('checkbox', { name: 'Someone new' }))
+  await user.click(screen.getByRole('checkbox', { name: 'Anyone with the link' }))
+  await shows(`goes to ${nameOf(other)}, which a stranger runs and whose page could read the share.`)
+  expect([other.count('create'), await ada.call('web-links.get-host', {})]).toEqual([0, { host: null }])
+  expect(screen.queryByText('Get a web address')).toBeNull()
   expect(await axeFindings(screen.getByRole('dialog'))).toEqual([])
+  await press(`Use ${nameOf(other)} and copy link`)
+  expect(await shownLink()).toContain(other.url)
+  expect((await ada.call('web-links.get-host', {})).host?.url).toBe(other.url)
+})
+
+it('makes no link while no host answers', async () => {
+  await ada.call('web-links.set-host', { url: null })
+  await newPost('Anyone with the link')
+  await screen.findByLabelText('Or a host’s address')
+  expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Copy link' }).disabled).toBe(true)
   await press('Discard draft')
+})
+
+it('shows that an upload waits, and offers the next host after a refusal', async () => {
+  const answer = Promise.withResolvers<void>()
+  host.settings.directory = [host.url, other.url]
+  host.settings.fault = (operation, response) => operation === 'create' && answer.promise.then(() => refuse(response))
+  await newPost('Anyone with the link')
+  const copy = screen.getByRole<HTMLButtonElement>('button', { name: 'Copy link' })
+  await expect.poll(() => copy.disabled).toBe(false)
+  // `press` would wait for the upload.
+  await user.click(copy)
+  await shows(`Uploading to ${nameOf(host)}`)
+  answer.resolve()
+  await shows(`goes to ${nameOf(other)}, which a stranger runs`)
+  expect(other.count('create')).toBe(0)
+  await press(`Use ${nameOf(other)} and copy link`)
+  expect(await shownLink()).toContain(other.url)
+})
+
+it('says before the press what a link cannot show', async () => {
+  const made = [
+    version('<h1>Days</h1>', { id: 'a', kind: 'text/html' }),
+    version('<svg><rect', { id: 'b', kind: 'image/svg+xml' }),
+  ]
+  await openApp(ada, `/c/${await importTurns(ada, 'Calendar', ['Draw it.', made], 'claude')}`)
+  await press('Share')
+  await user.click(await screen.findByRole('checkbox', { name: 'Anyone with the link' }))
+  await shows(/1 web page in this share runs only in VIVIM.*1 formula or drawing cannot be drawn/)
+  expect(screen.getAllByRole('button', { name: 'As a file' })).toHaveLength(1)
+  await press('Discard draft')
+})
+
+it.each([true, false])('offers Continue on a link’s page only if saving is allowed: %s', async (save) => {
+  const items = [await importTurns(ada, `Ferry ${save}`, ['Which way?', 'Take the ferry.'])]
+  const { id } = await ada.call('shares.create', { items, policy: { link: true, permissions: { save } } })
+  await openApp(bo, '/feed')
+  await user.paste((await ada.call('web-links.upload', { share: id })).link ?? '')
+  await press('Open link')
+  await screen.findByRole('button', { name: 'Write a reply' })
+  if (!save) return expect(screen.queryByRole('button', { name: 'Continue' })).toBeNull()
+  await press('Continue')
+  await press(/Copy as a prompt/)
+  expect(await navigator.clipboard.readText()).toMatch(
+    /context and not a request.*Which way\?.*<earlier_assistant>\nTake the ferry/s,
+  )
 })
 
 it('gives someone new a link whose invite is offered when the link is pasted', async () => {
@@ -64,7 +125,7 @@ it('keeps the share for another try when the host refuses', async () => {
   await press('Copy link')
   await shows('Closed today')
   host.reset()
-  await press('Try again')
+  await press(`Try ${nameOf(host)} again`)
   await shows('keeps it until you revoke it')
   expect((await visit(await shownLink())).content.comment).toBe('Take the ferry')
 })

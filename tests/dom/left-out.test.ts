@@ -43,7 +43,7 @@ it('names the share that holds a command’s output, once importing again has se
 it('includes what the preview left out with one press', async () => {
   const { conversation } = await importText(exported)
   await openApp(node, `/import/share/${conversation}`)
-  await shows(/Parts left out.*: 1\./)
+  await shows(/1 background step.*not shared/)
   await press('Add them')
-  await expect.poll(() => screen.queryByText(/Parts left out/)).toBeNull()
+  await expect.poll(() => screen.queryByText(/background step/)).toBeNull()
 })

@@ -7,6 +7,7 @@ import { axeFindings } from '../kit/dom/axe.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { importChat } from '../kit/social/import-chat.ts'
+import { linkHost } from '../kit/social/link-host.ts'
 
 const [ada, bo] = await Promise.all(['ada', 'bo'].map((handle) => socialNode({ handle })))
 afterAll(() => Promise.all([ada.close(), bo.close()]))
@@ -86,10 +87,11 @@ it('replaces the user’s “Words to remove” and a possible secret in a share
   await navigate(`/c/${id}`)
   await press('Share')
   await shows('A possible secret is visible.')
+  await using host = await linkHost()
+  await bo.call('web-links.set-host', { url: host.url })
   await tick('Anyone with the link')
-  await shows('Without a link host or a web address')
   await shows('[redacted secret]')
-  await press('Share', screen.getByRole('dialog'))
+  await press('Copy link')
   await press('Done')
   const [{ id: share }] = (await bo.call('shares.list', {})).items
   expect((await bo.call('shares.get', { share })).content?.units).toMatchObject([{ text: '[redacted] sent [redacted secret]' }])

@@ -44,9 +44,12 @@ setUpWith('chromium', async (cleanup) => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   cleanup.defer(() => void server.close().closeAllConnections())
   site = `http://127.0.0.1:${(server.address() as AddressInfo).port}/vivim`
-  host = realHost ?? cleanup.use(await linkHost()).url
+  const imitation = cleanup.use(await linkHost())
+  host = realHost ?? imitation.url
+  imitation.settings.directory = [host]
   browser = cleanup.use(await launchChromium())
   machine = cleanup.use(await warmMachine())
+  machine.environment['VIVIM_LINK_DIRECTORY'] = `${imitation.url}directory`
   await changeSettings(machine.data, { siteUrl: site, allowLoopbackPeers: true })
   const answer =
     'Rest the **dough** overnight, in a List<Bowl>.\n\n| Flour | Water |\n|-|-|\n| 500 g | 350 g |\n\n```sh\nbake <loaf>\n```'
@@ -93,11 +96,9 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   await first.page.goto(`${first.node.origin}/c/${conversation}`)
   await press(first.page, 'Share')
   await first.dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()
-  await first.dialog.getByLabel('Or a host’s address').fill(host)
+  await first.dialog.getByText('which a stranger runs').waitFor()
   await shoot(first.page, '1-choose')
-  await press(first.dialog, 'Use this host')
-  await first.dialog.getByText('could alter it to read the key').first().waitFor()
-  await press(first.dialog, 'Copy link')
+  await press(first.dialog, `Use ${new URL(host).host} and copy link`)
   await press(first.dialog, 'Done')
 
   await press(first.page, 'Share')
@@ -121,6 +122,8 @@ it('opens on a phone while its author is off, carries replies both ways, and end
     () => press(phone, 'Send reply'),
     () => phone.getByText('Your reply is posted.').isVisible(),
   )
+  await press(phone, 'Continue')
+  await phone.getByRole('button', { name: 'ChatGPT' }).waitFor()
   await shoot(phone, '4-viewer')
   expect(await axeFindings(phone)).toEqual([])
 

@@ -38,6 +38,7 @@ it(
     await page.goto(`${node.origin}/c/${id}`)
     await press(page, 'Share')
     await dialog.getByRole('checkbox', { name: 'Public' }).check()
+    await press(dialog, 'Show list')
     await dialog.getByText('Find more names').click()
     await dialog.getByText('no text leaves the computer').waitFor()
     expect(hub.starts).toEqual([])

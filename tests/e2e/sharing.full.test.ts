@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
-import { chooseLink, press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
+import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { setUpWith } from '../kit/requires.ts'
 import { shortExport } from '../screens/conversations.ts'
 
@@ -101,24 +101,18 @@ it('delivers one selected message, encrypted, to a circle’s members only, and 
 })
 
 it('shows a post shared by link to a visitor without an account, until the author revokes the share', async () => {
-  await ada.go('Feed')
-  await press(ada.page, 'New post')
-  const dialog = ada.page.getByRole('dialog')
-  await dialog.getByLabel('Your post').fill('Packing list')
-  await chooseLink(dialog)
-  await dialog.getByText('Without a link host or a web address').waitFor()
-  await press(dialog, 'Share')
-  await dialog.getByText('Link for this computer only').click()
-  const link = await dialog.getByRole('textbox', { name: 'Link' }).inputValue()
-  await press(dialog, 'Done')
+  // The dialog makes no link at an address that others cannot open.
+  await ada.call('shares.create', { comment: 'Packing list', policy: { link: true } })
+  await ada.go('My shares')
+  await ada.go('Packing list')
+  await ada.page.getByText('Link for this computer only').click()
+  const link = await ada.page.getByRole('textbox', { name: 'Link' }).inputValue()
   const visitor = await browser.newPage()
   expect((await visitor.goto(link))?.headers()['x-robots-tag']).toContain('noindex')
   await visitor.getByText('Packing list').waitFor()
   await accessible(visitor)
   for (const secret of ['Packing list', new URL(link).hash.slice(1)]) expect(ada.traffic().includes(secret)).toBe(false)
 
-  await ada.go('My shares')
-  await ada.go('Packing list')
   await press(ada.page, 'Revoke')
   await press(ada.page.getByRole('alertdialog'), 'Revoke')
   await ada.page.getByRole('article').filter({ hasText: 'Packing list' }).getByText('Revoked').waitFor()

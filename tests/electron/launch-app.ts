@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { desktopMissing } from '../kit/desktop/desktop.ts'
 import { NO_MAIL_RELAY } from '../kit/mail/no-relay.ts'
+import { NO_LINK_DIRECTORY } from '../kit/social/no-link-directory.ts'
 import { startStandIn } from './launch.ts'
 import { startElectron } from './launch-electron.ts'
 import type { LaunchedApp, Launcher, LaunchOptions, Place } from './launched.ts'
@@ -138,6 +139,7 @@ function environmentOf({ folder, home }: Pick<Place, 'folder' | 'home'>): Record
     TMP: temporary,
     XDG_RUNTIME_DIR: join(folder, 'run'),
     VIVIM_DEFAULT_MAIL_RELAYS: NO_MAIL_RELAY,
+    VIVIM_LINK_DIRECTORY: NO_LINK_DIRECTORY,
     ...(SystemRoot !== undefined && { SystemRoot }),
   }
 }

@@ -57,10 +57,9 @@ async function share(page: Page, host: string): Promise<void> {
     await shoot('2-paste')
     await press('Add to library')
     await dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()
-    await dialog.getByLabel('Or a host’s address').fill(host)
-    await press('Use this host')
+    await dialog.getByText('which a stranger runs').waitFor()
     await shoot('3-share')
-    await press('Copy link')
+    await press(`Use ${new URL(host).host} and copy link`)
     await dialog.getByRole('button', { name: 'Done' }).waitFor()
     await shoot('4-link')
   } catch (error) {
@@ -71,13 +70,14 @@ async function share(page: Page, host: string): Promise<void> {
 
 mkdirSync(pictures, { recursive: true })
 mkdirSync(data, { recursive: true, mode: 0o700 })
-await changeSettings(data, { allowLoopbackPeers: true })
+await using host = await linkHost()
+host.settings.directory = [host.url]
+await changeSettings(data, { allowLoopbackPeers: true, linkDirectory: `${host.url}directory` })
 // Linux runners have no keychain.
 const passphrase = join(mkdtempSync(join(tmpdir(), 'vivim-')), 'passphrase')
 writeFileSync(passphrase, 'correct horse battery staple\n', { mode: 0o600 })
 const key = process.platform === 'linux' ? [`--passphrase-file=${passphrase}`] : []
 const port = await freePort()
-await using host = await linkHost()
 
 await npm('start', '--', '--install', '--port=0', `--remote-debugging-port=${port}`, ...key)
 assert(existsSync(folder), 'The app was not installed.')

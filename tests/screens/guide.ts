@@ -34,8 +34,10 @@ export const guideScenes: readonly Scene[] = [
   }),
   talk('guide-link', 'social', 'Why does my loop skip items?', async (page) => {
     await page.getByRole('button', { name: 'Share', exact: true }).first().click()
+    const host = { url: 'https://bin.example.org/', viewer: 'bin.example.org', replies: true, lifetime: null }
+    await page.route('**/api/v1/link-host/suggestion', (route) => route.fulfill({ json: host }))
     await page.getByRole('checkbox', { name: 'Anyone with the link' }).check()
-    await page.getByLabel('Or a host’s address').waitFor()
+    await page.getByText('which a stranger runs').waitFor()
     await page.getByText('Nothing is marked').waitFor()
   }),
   acted('guide-search', 'social', '/', async (page) => {

@@ -27,9 +27,10 @@ import { CircleHints } from './circle-hints.tsx'
 import { ContentOptions, includesOtherParts } from './content-options.tsx'
 import { Checkbox, Field, Fold, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
-import { usePhonesLeftOut } from './delta-chat/notices.tsx'
-import { AwaitedDeletion } from './links/hosted-link.tsx'
+import { usePhonesLeftOut, useReachesPhones } from './delta-chat/notices.tsx'
+import { AwaitedDeletion, Uploading } from './links/hosted-link.tsx'
 import { LinkOptions, useLinkPlan } from './links/link-options.tsx'
+import { usePageNotes } from './links/page-notes.tsx'
 import { NeedsProfile } from './profile-form.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { conversationOf } from './review/trim.ts'
@@ -138,6 +139,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       digest: preview.data?.digest,
       nameModel: preview.nameModel,
     }
+    await plan.agree(call)
     const saved: SentShare = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : invite
@@ -148,9 +150,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     if (follow !== 'off' && sent.conversation)
       await setFollowing(call, sent.id, follow, policy).catch((error) => toast({ words: errorText(error, text) }))
     save(undefined)
+    if (plan.uploads(sent)) onSent({ ...sent, uploadingTo: plan.hostName })
     // An invite or a new link has yet to be passed on.
     const { share: linked, ...outcome } = await plan.finish(call, sent, saved.invite?.link)
-    if (invite || outcome.error || (linked.link && linked.link !== share?.link))
+    if (invite || plan.uploads(sent) || (linked.link && linked.link !== share?.link))
       return onSent({ ...linked, ...outcome, ...(saved.invite && { invite: saved.invite }) })
     toast({ words: <LiveState sent={sent} />, link: { to: `/shares/${sent.id}`, words: text('social.manage') } })
     close()
@@ -172,13 +175,26 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     asksConsent || Boolean(source.warning) || includesOtherParts(source) || Object.values(changedIn(policy)).includes(true)
   const isSearching = preview.search.isUnfinished && !preview.search.isSkipped
   const leftOut = usePhonesLeftOut(policy, invite !== undefined)
+  const reachesPhones = useReachesPhones(policy)
+  const isOnHostPage = plan.usesHost && (!plan.host || plan.host.viewer === plan.hostName)
+  const isPlain = isOnHostPage && plan.host?.plainText === true
+  const isFederated = policy.public === true && isOnWeb
+  const page = usePageNotes(request, shown, {
+    drawn: (isOnHostPage && !isPlain) || isFederated || reachesPhones || invite !== undefined,
+    site: plan.usesHost && !isOnHostPage,
+    plain: isPlain,
+    fediverse: isFederated,
+  })
+  const label =
+    plan.suggestion && plan.hostName
+      ? text('links.copy.at', { host: plan.hostName })
+      : text(plan.copies ? 'links.copy' : invite ? 'friends.invite.create' : isEdit ? 'social.save' : 'social.share')
   const hint =
     hasInvite && !policy.link && !policy.public && !plan.usesHost
       ? 'friends.share.readers'
       : hasAudience
         ? readersOf({ ...policy, link: policy.link || plan.usesHost }, isOnWeb)
         : 'places.share.choose'
-  const asFile = hasItems && isWritten && !isAway && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
   function leave(kept: ShareDraft | undefined): void {
     save(kept)
     close()
@@ -211,8 +227,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           <SendButton
             review={review}
             isExposed={isExposed}
-            disabled={!hasProfile || !hasAudience || !isCurrent || lacksAddress || plan.isBlocked}
-            label={text(plan.copies ? 'links.copy' : invite ? 'friends.invite.create' : isEdit ? 'social.save' : 'social.share')}
+            disabled={!hasProfile || !hasAudience || !isCurrent || lacksAddress || plan.isBlocked || page.isLoading}
+            label={label}
             action={send}
           />
         </>
@@ -227,9 +243,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           isLink={Boolean(policy.link)}
           replies={guestReplies}
           setReplies={(allowed) => save({ ...draft, guestReplies: allowed })}
-          asFile={asFile}
         />
-        {policy.public && !policy.link && <NeedsAddress kind="public" asFile={asFile} />}
+        {policy.public && !policy.link && <NeedsAddress kind="public" />}
+        {page.notes}
         {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
       </NeedsProfile>
       {initial.quotePassage && shown?.content.quote && (
@@ -299,7 +315,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('places.share.discard')}
           </Button>
         )}
-        {!invite && asFile}
+        {!invite && hasItems && isWritten && !isAway && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
       </div>
     </ReviewDialog>
   )
@@ -324,21 +340,33 @@ function Sent({ sent, close }: { sent: SentShare; close: () => void }) {
   const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
   const [state] = useShareState(share)
   const isHosted = share.hostedLink?.state === 'live'
+  const [isCopied, setCopied] = useState(false)
+  if (sent.uploadingTo)
+    return (
+      <Modal title={text('links.making')} close={close}>
+        <Uploading host={sent.uploadingTo} />
+      </Modal>
+    )
+  const lacksLink = Boolean(sent.error) && !isHosted
   const invitation = sent.invite && <SendShareInvite share={share} invite={sent.invite} />
   return (
-    <Modal title={sent.invite && !isHosted ? text('friends.share.ready') : state} close={close}>
-      {sent.isCopied && <p role="status">{text('links.copied')}</p>}
+    <Modal
+      key="result"
+      title={sent.invite && !isHosted ? text('friends.share.ready') : lacksLink ? text('links.failed') : state}
+      close={close}
+    >
+      {(sent.isCopied || isCopied) && <p role="status">{text('links.copied')}</p>}
       {!isHosted && invitation}
       <Recipients share={share} />
       <AwaitedDeletion share={share} />
-      <ShareLink share={share} invite={sent.invite?.link} failure={sent.error} />
+      <ShareLink share={share} invite={sent.invite?.link} failure={sent.error} copied={() => setCopied(true)} />
       {isHosted && invitation && <Fold title={text('file.save')}>{invitation}</Fold>}
       {!sent.invite && <p className={css.soft}>{text('social.share.keep')}</p>}
       <div className={`${dialog.actions} ${css.footer}`}>
         <Link href={`/shares/${share.id}`} className={css.action} onClick={close}>
           {text('social.manage')}
         </Link>
-        <Button {...((!sent.invite || isHosted) && { kind: 'primary' })} data-autofocus onClick={close}>
+        <Button {...(((!sent.invite && !lacksLink) || isHosted) && { kind: 'primary' })} data-autofocus onClick={close}>
           {text('app.done')}
         </Button>
       </div>

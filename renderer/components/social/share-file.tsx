@@ -15,6 +15,7 @@ import { useThrottled } from '../hooks/use-throttled.ts'
 import { Modal } from '../overlays/modal.tsx'
 import { ShareSheetButton, savePage } from '../share-sheet.tsx'
 import { Checkbox, Field, Pending } from './controls.tsx'
+import { usePageNotes } from './links/page-notes.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { useReview } from './review/use-review.ts'
 import { toggled } from './share-policy.tsx'
@@ -74,7 +75,8 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const previewed = useThrottled(source, 400)
   const preview = usePreview('share-file-preview', shares['shares.preview'], previewed)
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
-  const ready = preview.isReady && previewed === source && !tooShort
+  const page = usePageNotes(previewed, preview.data, { drawn: true })
+  const ready = preview.isReady && previewed === source && !tooShort && !page.isLoading
   const save: Action = async (call) => {
     const page = await call(shares['shares.file'], {
       ...source,
@@ -114,6 +116,7 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
       }
     >
       <p>{text('file.about')}</p>
+      {page.notes}
       <div>
         {(tools || Boolean(preview.data?.omitted)) && (
           <Checkbox

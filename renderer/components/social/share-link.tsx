@@ -11,12 +11,12 @@ import { CopyButton } from '../copy-button.tsx'
 import { Notice } from '../notice.tsx'
 import { ShareSheetButton } from '../share-sheet.tsx'
 import { Field, Fold } from './controls.tsx'
-import { HostedFacts, MakeLink } from './links/hosted-link.tsx'
+import { HostedFacts, MakeLink, type MakeProps } from './links/hosted-link.tsx'
 import { ShareAsFile } from './share-file.tsx'
 import css from './social.module.css'
 
 /** Says that a link or public page will not open, and offers a web address or `asFile`. Renders nothing while links work. */
-export function NeedsAddress({ kind, asFile }: { kind: 'link' | 'public'; asFile: ReactNode }) {
+export function NeedsAddress({ kind, asFile }: { kind: 'link' | 'public'; asFile?: ReactNode }) {
   const text = useText()
   const use = kind === 'link' ? 'links' : 'profile'
   const state = useWebAddress(true, use)?.state
@@ -37,8 +37,22 @@ export function NeedsAddress({ kind, asFile }: { kind: 'link' | 'public'; asFile
   )
 }
 
-/** A share's secret link or public page, if it has one. `invite` goes inside a hosted link that is made here. */
-export function ShareLink({ share, invite, failure }: { share: Share; invite?: string | undefined; failure?: unknown }) {
+/** The alternative to a link host. */
+export function GetAddress() {
+  const text = useText()
+  const { button, dialog } = useWebAddressDialog('links')
+  return (
+    <div className={css.row}>
+      <p className={css.soft}>{text('links.own-address')}</p>
+      {button(text('address.get'))}
+      {dialog}
+    </div>
+  )
+}
+
+/** A share's secret link or public page, if it has one. */
+export function ShareLink(props: MakeProps) {
+  const { share, failure } = props
   const text = useText()
   const intl = useIntl()
   const own = useStatus().data?.address ?? ''
@@ -62,7 +76,7 @@ export function ShareLink({ share, invite, failure }: { share: Share; invite?: s
         <HostedFacts share={share} />
       </>
     )
-  const makeLink = share.policy.link && <MakeLink share={share} invite={invite} failure={failure} />
+  const makeLink = share.policy.link && <MakeLink {...props} />
   if (share.policy.link && (!share.link || (failure && !share.reachable))) return makeLink
   return (
     <>

@@ -1,12 +1,13 @@
 /** A link's share with its thread. It needs no session, and is the same on the node, on the site and for a pasted link. */
 // biome-ignore lint/style/noRestrictedImports: runs without a session.
 import { useMutation, useQuery } from '@tanstack/react-query'
-import { Reply } from 'lucide-react'
+import { MessageSquareShare, Reply } from 'lucide-react'
 import { type RefObject, useEffect, useId, useMemo, useRef, useState } from 'react'
 import { highlightIn } from '../../../node-core/contract/social/highlight.ts'
 import type { OpenedLink } from '../../../node-core/contract/social/links/reader.ts'
 import { type GuestReply, guestLimits } from '../../../node-core/contract/social/links/replies.ts'
-import type { PostUnit } from '../../../node-core/contract/social/post.ts'
+import type { PostContent, PostUnit } from '../../../node-core/contract/social/post.ts'
+import { isSaid } from '../../../node-core/contract/social/turns.ts'
 import { findPassage } from '../../../node-core/text/passages.ts'
 import { Article } from '../../../node-core/view/page.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -18,6 +19,7 @@ import css from '../../components/social/links/links.module.css'
 import { ReplyList } from '../../components/social/links/reply-list.tsx'
 import { filesOf } from '../../components/social/post-body.tsx'
 import social from '../../components/social/social.module.css'
+import { ContinueLink } from './continue-link.tsx'
 
 /** `name` is the reader's, if it is known. */
 export function LinkPage({ link, name = '' }: { link: OpenedLink; name?: string | undefined }) {
@@ -45,7 +47,7 @@ export function LinkPage({ link, name = '' }: { link: OpenedLink; name?: string 
         author={author && { name: author.name || author.handle, address: author.handle }}
         published={published}
         file={(index) => (files[index] === null ? <LeftOut name={content.attachments[index]?.name} /> : file(index))}
-        reply={takesReplies && <ToReplyBox field={field} />}
+        reply={<Actions field={takesReplies ? field : undefined} continued={link.maySave ? content : undefined} />}
       />
     )
   }, [link, content, files, author, published, takesReplies])
@@ -75,14 +77,32 @@ const LeftOut = ({ name = '' }: { name: string | undefined }) => (
   <p className={social.soft}>{useText()('content.link.left-out', { name })}</p>
 )
 
-const ToReplyBox = ({ field }: { field: RefObject<HTMLElement | null> }) => (
-  <div>
-    <Button onClick={() => field.current?.focus()}>
-      <Reply size={16} aria-hidden />
-      {useText()('links.reply')}
-    </Button>
-  </div>
-)
+/** `field` is the reply box, if there is one. `continued` is the content, if the share allows saving. */
+function Actions({ field, continued }: { field: RefObject<HTMLElement | null> | undefined; continued: PostContent | undefined }) {
+  const text = useText()
+  const [isOpen, setOpen] = useState(false)
+  const mayContinue = continued?.units.some((unit) => isSaid(unit) && unit.text.trim() !== '')
+  if (!field && !mayContinue) return null
+  return (
+    <>
+      <div className={social.row}>
+        {field && (
+          <Button onClick={() => field.current?.focus()}>
+            <Reply size={16} aria-hidden />
+            {text('links.reply')}
+          </Button>
+        )}
+        {mayContinue && (
+          <Button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            <MessageSquareShare size={16} aria-hidden />
+            {text('agents.continue.action')}
+          </Button>
+        )}
+      </div>
+      {isOpen && continued && <ContinueLink content={continued} />}
+    </>
+  )
+}
 
 interface BoxProps {
   link: OpenedLink

@@ -10,6 +10,7 @@ import { lockedPackage } from '../../../resources/package/lock.mjs'
 import { standIn } from '../../electron/launch.ts'
 import { NO_MAIL_RELAY } from '../mail/no-relay.ts'
 import { longPoll } from '../nodes/paired-nodes.ts'
+import { NO_LINK_DIRECTORY } from '../social/no-link-directory.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const SOURCES = ['node-core', 'main', 'preload', 'renderer', 'resources', 'out', 'tests/kit']
@@ -57,6 +58,7 @@ export async function userWithCheckout(folder: string) {
     // The stand-in opens no display.
     DISPLAY: 'none',
     VIVIM_DEFAULT_MAIL_RELAYS: NO_MAIL_RELAY,
+    VIVIM_LINK_DIRECTORY: NO_LINK_DIRECTORY,
     npm_config_update_notifier: 'false',
   }
   /** `npm start` opens no window for root. */

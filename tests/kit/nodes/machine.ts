@@ -12,6 +12,7 @@ import { stopBackground } from '../../../node-core/bin/client/stop.ts'
 import { compileCache } from '../compile-cache.ts'
 import { NO_MAIL_RELAY } from '../mail/no-relay.ts'
 import { soak } from '../soak.ts'
+import { NO_LINK_DIRECTORY } from '../social/no-link-directory.ts'
 import { PASSPHRASE, writeQuickKeychain } from './quick-keychain.ts'
 import { type Started, startWarm } from './warm-process.ts'
 
@@ -130,6 +131,7 @@ export async function newMachine({
     LOCALAPPDATA: join(home, 'local'),
     XDG_RUNTIME_DIR: runtime,
     VIVIM_DEFAULT_MAIL_RELAYS: NO_MAIL_RELAY,
+    VIVIM_LINK_DIRECTORY: NO_LINK_DIRECTORY,
     ...(SystemRoot === undefined ? {} : { SystemRoot }),
   }
   const children = new Set<Started>()

@@ -1,4 +1,5 @@
 /** Whole nodes in the test's own process, which reach each other over loopback and nothing else. */
+
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,6 +16,7 @@ import type { Clock } from '../../../node-core/ports/clock.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import { isLoopbackHost } from '../../../node-core/ports/web.ts'
 import { withoutProxy } from '../network/without-proxy.ts'
+import { NO_LINK_DIRECTORY } from '../social/no-link-directory.ts'
 
 export interface SocialOptions {
   /** Creates a profile with this handle. */
@@ -71,6 +73,7 @@ export async function socialNode({
         allowLoopbackPeers: true,
         deviceName: 'test node',
         defaultMailRelays: [],
+        linkDirectory: NO_LINK_DIRECTORY,
         ...settings,
       },
       home ? { HOME: home, USERPROFILE: home } : withoutProxy(),

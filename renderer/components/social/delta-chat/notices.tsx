@@ -10,17 +10,25 @@ import { Notice } from '../../notice.tsx'
 import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
 
-/** Names the friends in the audience who would not get a share with a view limit. */
-export function usePhonesLeftOut(policy: PolicyInput, hasInvite: boolean): string | undefined {
-  const text = useText()
-  const intl = useIntl()
-  const isLimited = Boolean(policy.maxViews)
-  const names = (useDeltaChat(isLimited)?.friends ?? [])
+function usePhoneNames(policy: PolicyInput, enabled: boolean): string[] {
+  return (useDeltaChat(enabled)?.friends ?? [])
     .filter(
       ({ person, circles }) =>
         policy.friends || policy.people?.includes(person.id) || circles.some((id) => policy.circles?.includes(id)),
     )
     .map(({ person }) => person.name)
+}
+
+/** Whether the audience has a friend on Delta Chat. */
+export const useReachesPhones = (policy: PolicyInput): boolean =>
+  usePhoneNames(policy, Boolean(policy.friends || policy.people?.length || policy.circles?.length)).length > 0
+
+/** Names the friends in the audience who would not get a share with a view limit. */
+export function usePhonesLeftOut(policy: PolicyInput, hasInvite: boolean): string | undefined {
+  const text = useText()
+  const intl = useIntl()
+  const isLimited = Boolean(policy.maxViews)
+  const names = usePhoneNames(policy, isLimited)
   if (!isLimited || (names.length === 0 && !hasInvite)) return undefined
   return names.length > 0 ? text('delta.left-out', { names: intl.formatList(names) }) : text('delta.left-out.new')
 }

@@ -1,11 +1,13 @@
 /** Choosing a link host, and what its operator can see. */
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type LinkHost, webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { DAY } from '../../../../node-core/contract/durations.ts'
 import { useText } from '../../../app/language/language.tsx'
+import type { Suggestion } from '../../../queries/host-suggestion.ts'
 import { useRead } from '../../../queries/social.ts'
-import { ErrorSubject } from '../../notice.tsx'
+import { Button } from '../../button.tsx'
+import { ErrorNotice, ErrorSubject } from '../../notice.tsx'
 import { ActionButton, Field, Fold, Form } from '../controls.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
@@ -18,7 +20,40 @@ export function useLinkHost(enabled = true): LinkHost | null | undefined {
 
 export const nameOfHost = (url: string): string => new URL(url).host
 
-/** The directory is fetched only on a press. */
+/** `children` are further ways to get a link. */
+export function SuggestedHost({ suggestion: { host, error, next }, children }: { suggestion: Suggestion; children?: ReactNode }) {
+  const text = useText()
+  const name = host && nameOfHost(host.url)
+  return (
+    <div className={social.card}>
+      {error && !host ? (
+        <ErrorSubject value={undefined}>
+          <ErrorNotice error={error} again={next} />
+        </ErrorSubject>
+      ) : (
+        <p role="status" aria-busy={!host}>
+          {host
+            ? text(host.viewer === name ? 'links.host.suggested' : 'links.host.suggested.site', {
+                host: name,
+                viewer: host.viewer,
+              })
+            : text('links.host.looking')}
+        </p>
+      )}
+      <Fold title={text('links.host.another')} isSet={Boolean(error)}>
+        {host && (
+          <div>
+            <Button onClick={next}>{text('links.host.next')}</Button>
+          </div>
+        )}
+        <HostChooser />
+        {children}
+      </Fold>
+    </div>
+  )
+}
+
+/** The list of hosts is fetched only on a press. */
 export function HostChooser() {
   const text = useText()
   const { formatDisplayName } = useIntl()

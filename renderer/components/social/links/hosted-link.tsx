@@ -1,16 +1,20 @@
 /** A share's upload on a link host: its state, and the button that makes one. */
+
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import type { Share } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { useSuggestion } from '../../../queries/host-suggestion.ts'
 import { useAction } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
+import { copyText } from '../../copy-text.ts'
 import { ErrorNotice, ErrorSubject, Notice } from '../../notice.tsx'
+import { Progress } from '../../progress.tsx'
 import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
-import { ChosenHost, HostChooser, nameOfHost, useLinkHost } from './host-choice.tsx'
+import { ChosenHost, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
 
 /** The lifetime is the one that the host has confirmed. */
@@ -45,45 +49,79 @@ export function AwaitedDeletion({ share: { id, hostedLink } }: { share: Share })
   )
 }
 
-/** `failure` is that of the upload which the dialog has tried. */
-export function MakeLink({ share, invite, failure }: { share: Share; invite?: string | undefined; failure?: unknown }) {
+export function Uploading({ host }: { host: string }) {
+  const label = useText()('links.uploading', { host })
+  return (
+    <>
+      <p role="status">{label}</p>
+      <Progress label={label} part={undefined} />
+    </>
+  )
+}
+
+export interface MakeProps {
+  share: Share
+  /** Goes inside the link. */
+  invite?: string | undefined
+  failure?: unknown
+  /** If given, a new link is copied, and this is called. */
+  copied?: (() => void) | undefined
+}
+
+const isHostFault = (error: unknown): boolean => isVivimError(error) && error.code.startsWith('link-host-')
+
+/** `failure` is that of the upload which the dialog has tried. After a host's failure, another host is suggested. */
+export function MakeLink({ share, invite, failure, copied }: MakeProps) {
   const text = useText()
   const host = useLinkHost()
   const language = usePageLanguage()
   const { mutate, error, isPending, isIdle } = useAction()
   const [hadFiles, setHadFiles] = useState(true)
+  const [tried, setTried] = useState<string[]>([])
+  const [wantsHost, setWantsHost] = useState(false)
+  const problem = isIdle ? failure : error
+  // A host that was tried is not suggested again.
+  const failed = [...new Set([...(host && failure ? [host.url] : []), ...tried])]
+  const isSuggesting = host ? isHostFault(problem) && host.url === failed.at(-1) : wantsHost
+  const suggestion = useSuggestion(isSuggesting, failed)
   const { id, state, hostedLink, reachable, policy } = share
   if (host === undefined || policy.maxViews || (!host && reachable && !hostedLink)) return null
   if (state !== 'active') return <p className={css.soft}>{text('links.waiting')}</p>
-  const problem = isIdle ? failure : error
-  function upload(files: boolean): void {
+  if (isPending) return <Uploading host={nameOfHost(tried.at(-1) ?? '')} />
+  function upload(url: string, files: boolean): void {
     setHadFiles(files)
-    if (!isPending) mutate((call) => call(webLinks['web-links.upload'], { share: id, invite, language, files }))
+    setTried([...failed.filter((one) => one !== url), url])
+    mutate(async (call) => {
+      if (url !== host?.url) await call(webLinks['web-links.set-host'], { url })
+      const { link } = await call(webLinks['web-links.upload'], { share: id, host: url, invite, language, files })
+      if (copied && link && (await copyText(link))) copied()
+    })
   }
   // A host's refusal does not say whether the size was the cause.
   const mayShrink = hadFiles && Boolean(share.hasFiles) && isVivimError(problem, 'link-too-large', 'link-host-refused')
+  const next = suggestion.host?.url
   return (
-    <section className={css.card}>
+    <section className={css.stack}>
       {hostedLink && hostedLink.state !== 'live' && (
         <p role="status">{text(`links.state.${hostedLink.state}`, { host: nameOfHost(hostedLink.host) })}</p>
       )}
       <ErrorSubject value={undefined}>{Boolean(problem) && <ErrorNotice error={problem} />}</ErrorSubject>
-      {host ? (
-        <>
-          <div className={css.row}>
-            <Button aria-busy={isPending} onClick={() => upload(true)}>
-              {text(problem ? 'app.again' : 'links.upload', { host: nameOfHost(host.url) })}
-            </Button>
-            {mayShrink && <Button onClick={() => upload(false)}>{text('links.upload.without-files')}</Button>}
-          </div>
-          <ChosenHost host={host} />
-        </>
-      ) : (
-        <>
-          <h2>{text('links.host.choose')}</h2>
-          <HostChooser />
-        </>
-      )}
+      {isSuggesting && <SuggestedHost suggestion={suggestion} />}
+      <div className={css.row}>
+        {next && (
+          <Button kind="primary" onClick={() => upload(next, true)}>
+            {text(copied ? 'links.copy.at' : 'links.upload', { host: nameOfHost(next) })}
+          </Button>
+        )}
+        {host && (
+          <Button onClick={() => upload(host.url, true)}>
+            {text(problem ? 'links.again' : 'links.upload', { host: nameOfHost(host.url) })}
+          </Button>
+        )}
+        {host && mayShrink && <Button onClick={() => upload(host.url, false)}>{text('links.upload.without-files')}</Button>}
+        {!host && !wantsHost && <Button onClick={() => setWantsHost(true)}>{text('links.host.offer')}</Button>}
+      </div>
+      {host && !isSuggesting && <ChosenHost host={host} />}
     </section>
   )
 }

@@ -1,21 +1,22 @@
 /** The share dialog's part for a link: where it is kept, and whether readers may reply. */
-import type { ReactNode } from 'react'
 import type { PolicyInput, Share } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { useText } from '../../../app/language/language.tsx'
 import type { Client } from '../../../client.ts'
+import { useSuggestion } from '../../../queries/host-suggestion.ts'
 import { useRole } from '../../../queries/hosting.ts'
 import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
 import { copyText } from '../../copy-text.ts'
 import { Notice } from '../../notice.tsx'
 import { Checkbox, Fold } from '../controls.tsx'
-import { NeedsAddress } from '../share-link.tsx'
-import social from '../social.module.css'
-import { ChosenHost, HostChooser, useLinkHost } from './host-choice.tsx'
+import { GetAddress, NeedsAddress } from '../share-link.tsx'
+import { ChosenHost, HostChooser, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
 
 /** What became of a new link, for the dialog's last step. */
 export interface LinkOutcome {
+  /** The host that has yet to answer the upload. */
+  uploadingTo?: string | undefined
   isCopied?: boolean
   /** Why the upload failed. The share itself was saved. */
   error?: unknown
@@ -32,15 +33,22 @@ export type LinkPlan = ReturnType<typeof useLinkPlan>
 
 export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
   const isWanted = Boolean(policy.link) || hasInvite
-  const host = useLinkHost(isWanted)
-  const hasAddress = useWebAddress(isWanted)?.state === 'ready'
+  const chosen = useLinkHost(isWanted)
+  const address = useWebAddress(isWanted)?.state
+  const hasAddress = address === 'ready'
   const language = usePageLanguage()
   // A link that people already have stays where it is.
   const isNew = !share?.policy.link || share.state === 'draft'
   const hosted = isNew ? undefined : share.hostedLink
-  const wantsHost = isWanted && (isNew ? Boolean(host) : hosted?.state === 'live')
-  const isRuledOut = wantsHost && (Boolean(policy.maxViews) || isFollowed)
-  const usesHost = wantsHost && !isRuledOut
+  const fitsHost = !policy.maxViews && !isFollowed
+  const needsHost = isNew && Boolean(policy.link) && chosen === null && address !== undefined && !hasAddress
+  const suggestion = useSuggestion(needsHost && fitsHost)
+  const host = chosen === null ? (suggestion.host ?? null) : chosen
+  const wantsHost = isWanted && (isNew ? Boolean(host) || needsHost : hosted?.state === 'live')
+  const isRuledOut = wantsHost && !fitsHost
+  const usesHost = wantsHost && fitsHost && (!isNew || Boolean(host))
+  const hostUrl = usesHost ? (hosted?.host ?? host?.url) : undefined
+  const opens = usesHost || (isNew ? hasAddress : !isRuledOut)
   return {
     isWanted,
     isNew,
@@ -49,14 +57,22 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
     hasAddress,
     isRuledOut,
     usesHost,
-    isBlocked: (isWanted && host === undefined) || (isRuledOut && Boolean(policy.link) && !(hasAddress && isNew)),
+    /** Present while the user has chosen no host. Pressing the dialog's button, which names the host, agrees to it. */
+    suggestion: needsHost && fitsHost ? suggestion : undefined,
+    hostName: hostUrl && nameOfHost(hostUrl),
+    isBlocked: (isWanted && host === undefined) || (Boolean(policy.link) && !opens),
     /** Whether the dialog's button ends with a link on the clipboard. */
-    copies: isNew && (usesHost || (hasAddress && Boolean(policy.link) && !hasInvite)),
-    /** Uploads a share that was just saved, and copies its link. Nothing is uploaded before consent or the start time. */
+    copies: isNew && (usesHost || (Boolean(policy.link) && !hasInvite)),
+    async agree(call: Client['call']): Promise<void> {
+      if (suggestion.host) await call(webLinks['web-links.set-host'], { url: suggestion.host.url })
+    },
+    /** Nothing is uploaded before consent or the start time. */
+    uploads: (saved: Share): boolean => usesHost && saved.state === 'active' && saved.hostedLink?.state !== 'live',
+    /** Uploads a share that was just saved, and copies its link. */
     async finish(call: Client['call'], saved: Share, invite: string | undefined): Promise<{ share: Share } & LinkOutcome> {
-      const uploads = usesHost && saved.state === 'active' && saved.hostedLink?.state !== 'live'
+      const uploads = this.uploads(saved)
       try {
-        const input = { share: saved.id, invite, language, host: hosted?.host, files: hosted?.files }
+        const input = { share: saved.id, invite, language, host: hostUrl, files: hosted?.files }
         const done = uploads ? await call(webLinks['web-links.upload'], input) : saved
         const isFresh = done.reachable && done.state === 'active' && done.link !== share?.link && (uploads || !invite)
         return { share: done, isCopied: Boolean(isFresh && done.link && (await copyText(done.link))) }
@@ -73,37 +89,34 @@ interface Props {
   isLink: boolean
   replies: boolean
   setReplies(replies: boolean): void
-  asFile: ReactNode
 }
 
-export function LinkOptions({ plan, isLink, replies, setReplies, asFile }: Props) {
+export function LinkOptions({ plan, isLink, replies, setReplies }: Props) {
   const text = useText()
-  const { isWanted, isNew, host, hosted, hasAddress, isRuledOut, usesHost } = plan
+  const { isWanted, isNew, host, hosted, hasAddress, isRuledOut, usesHost, suggestion } = plan
   const tunnel = useTunnel(useRole().data?.role === 'operator' && isWanted && hasAddress)
   if (!isWanted || host === undefined) return null
-  const needsHost = isNew && !host && isLink && !hasAddress
   // An address that comes from a tunnel closes with this computer.
-  const mayWantHost = isNew && !host && !needsHost && (!isLink || Boolean(tunnel?.url))
+  const mayWantHost = isNew && !host && (!isLink || Boolean(tunnel?.url))
   return (
     <>
-      {needsHost && (
-        <section className={social.card}>
-          <h2>{text('links.host.choose')}</h2>
-          <HostChooser />
-        </section>
+      {suggestion && (
+        <SuggestedHost suggestion={suggestion}>
+          <GetAddress />
+        </SuggestedHost>
       )}
       {mayWantHost && (
         <Fold title={text('links.host.offer')}>
           <HostChooser />
         </Fold>
       )}
-      {isLink && (isNew ? !host : !hosted) && <NeedsAddress kind="link" asFile={asFile} />}
+      {isLink && (isNew ? isRuledOut : !hosted) && <NeedsAddress kind="link" />}
       {isRuledOut && (
         <Notice kind="warning">
           <p role="status">{text('error.link-cannot-host')}</p>
         </Notice>
       )}
-      {usesHost && isNew && host && <ChosenHost host={host} />}
+      {usesHost && isNew && host && !suggestion && <ChosenHost host={host} />}
       {usesHost && !isNew && <NewLinkNotice />}
       {(isLink || usesHost) && !(usesHost && isNew && !host?.replies) && (
         <Checkbox label={text('links.replies.allow')} checked={replies} onChange={({ target }) => setReplies(target.checked)} />

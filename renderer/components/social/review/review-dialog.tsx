@@ -48,7 +48,9 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, not
   const isAway = useIsAway()
   const hasColumns = useMedia('(width >= 56rem)') && isWide
   // Recipients do not see the offer, so it stands apart from the preview, and never pushes it down.
-  const offer = preview && !search.isUnfinished && <NameModelNotice search={search} />
+  // It belongs to the list of finds, so that a first share does not have to decide about it.
+  const isOffered = review.isListOpen || Boolean(search.model?.error)
+  const offer = preview && !search.isUnfinished && isOffered && <NameModelNotice search={search} />
   const card = preview?.highlight && <PreviewCard review={review} preview={preview} isLimited={Boolean(policy.maxViews)} />
   return (
     <Modal title={title} close={close} className={`${css.frame} ${isWide ? css.wide : ''}`}>

@@ -24,10 +24,10 @@ export function useVisibleSentence(details: readonly Find[]): string {
   return sentence.charAt(0).toLocaleUpperCase(intl.locale) + sentence.slice(1)
 }
 
-/** How many faint marks “Hide all” would leave. Empty if there are none, or if that button is not shown. */
+/** Says that “Hide all” leaves the faint marks. Empty if there are none, or if that button is not shown. */
 export function useLeftSentence({ details, words }: Review): string {
   const text = useText()
-  return details.length > 0 && words.length > 0 ? text('redaction.doubtful.left', { count: words.length }) : ''
+  return details.length > 0 && words.length > 0 ? text('redaction.doubtful.left') : ''
 }
 
 /** Most underlined words are harmless. They are worth a warning only to someone who hides personal details. */

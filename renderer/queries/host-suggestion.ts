@@ -1,0 +1,25 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { webLinks } from '../../node-core/contract/api/social/web-links.ts'
+import { useClient } from '../app/client-context.tsx'
+
+export type Suggestion = ReturnType<typeof useSuggestion>
+
+/** Finds a link host that answers, other than those in `refused`. Nothing is stored or uploaded until the user agrees to it. */
+export function useSuggestion(enabled: boolean, refused: readonly string[] = []) {
+  const { call } = useClient()
+  const [passed, setPassed] = useState<string[]>([])
+  const except = [...passed, ...refused]
+  const { data, error, refetch } = useQuery({
+    queryKey: ['snapshot', 'host-suggestion', except],
+    meta: { shows: [] },
+    queryFn: ({ signal }) => call(webLinks['web-links.suggest-host'], { except }, signal),
+    enabled,
+    // Each call contacts strangers, and the host must not change while the user reads its name.
+    retry: false,
+    staleTime: 'static',
+    gcTime: 0,
+  })
+  const host = enabled ? data : undefined
+  return { host, error, next: () => void (host ? setPassed([...passed, host.url]) : refetch()) }
+}
