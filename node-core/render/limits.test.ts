@@ -51,7 +51,8 @@ it('keeps files off the render thread', () => {
 })
 
 it('leaves text that imitates a placeholder as it is', () => {
-  const text = `vivim-held-${'0'.repeat(36)}-0-0-`
+  const text = JSON.stringify(withinLimits(jobOf([], ['data:image/png;base64,AQID'])).job).match(/vivim-held[^"]*/)?.[0] ?? ''
+  expect(text).toMatch(/^vivim-held/)
   const { job, restore } = withinLimits(jobOf([unit('prose', text)], ['data:image/png;base64,AQID']))
   expect(restore(staticPage(job), escapeForHost)).toContain(text)
 })

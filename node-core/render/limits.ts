@@ -2,7 +2,7 @@
  * Bounds the time and memory that a page takes. Files, and texts that are too large to format, stay on the calling thread: the
  * render thread gets a placeholder for each, which `restore` fills in afterwards.
  */
-import { randomUUID } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { VivimError } from '../contract/errors.ts'
 import type { PostUnit } from '../contract/social/post.ts'
 import type { Block, RenderJob } from './job.ts'
@@ -37,10 +37,17 @@ function breaksIn(text: string): number {
   return count
 }
 
-const placeholder = /vivim-held-([\da-f-]{36})-(\d+)-(\d+)-/g
+const placeholder = /vivim-held-([\da-f]{32})-(\d+)-(\d+)-/g
 /** The lines of a text, including those that its placeholder stands for. */
 export const linesOf = (text: string): number => 1 + breaksIn(text) + Number([...text.matchAll(placeholder)].at(-1)?.[3] ?? 0)
 export const isPlaceholder = (text: string): boolean => text.search(placeholder) === 0
+
+/** Marks this job's placeholders. No text can imitate one, because it would have to hold its own hash. */
+function digestOf(job: RenderJob): string {
+  const digest = createHash('sha256')
+  JSON.stringify(job, (_, value: unknown) => (typeof value === 'string' ? void digest.update(value) : value))
+  return digest.digest('hex').slice(0, 32)
+}
 
 export interface BoundedJob {
   job: RenderJob
@@ -51,9 +58,9 @@ export interface BoundedJob {
 }
 
 export function withinLimits(job: RenderJob): BoundedJob {
-  const nonce = randomUUID()
+  const mark = digestOf(job)
   const held: string[] = []
-  const hold = (text: string): string => `vivim-held-${nonce}-${held.push(text) - 1}-${breaksIn(text)}-`
+  const hold = (text: string): string => `vivim-held-${mark}-${held.push(text) - 1}-${breaksIn(text)}-`
   let room: number = limits.pageSigns
   let unformatted = 0
 
@@ -91,7 +98,7 @@ export function withinLimits(job: RenderJob): BoundedJob {
       // Concatenating copies no text, unlike `replace` or `join`.
       let [whole, from, added] = ['', 0, 0]
       for (const { 0: found, 1: given, 2: index, index: at } of html.matchAll(placeholder)) {
-        if (given !== nonce) continue
+        if (given !== mark) continue
         const text = held[Number(index)] ?? ''
         const escaped = escapeText(text)
         added += escaped.length - text.length

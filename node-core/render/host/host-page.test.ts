@@ -1,14 +1,13 @@
 /** Reads the page as a PrivateBin does: through Showdown, with that page's options. */
-import { createRequire } from 'node:module'
 import fc from 'fast-check'
 import { DomUtils, parseDocument } from 'htmlparser2'
+import showdown from 'showdown'
 import { expect, it } from 'vitest'
 import { unitKinds } from '../../contract/api/library/conversations.ts'
 import type { PostContent, PostUnit } from '../../contract/social/post.ts'
 import { hostPage } from './host-page.ts'
 
-const { Converter } = createRequire(import.meta.url)('showdown')
-const showdown = new Converter({ strikethrough: true, tables: true, tablesHeaderId: true, simplifiedAutoLink: true })
+const converter = new showdown.Converter({ strikethrough: true, tables: true, tablesHeaderId: true, simplifiedAutoLink: true })
 const unit = (kind: PostUnit['kind'], text: string, more = {}): PostUnit => ({ role: 'assistant', kind, text, ...more })
 
 function pageOf(units: PostUnit[], more: Partial<PostContent> = {}, name = 'Ada') {
@@ -17,7 +16,7 @@ function pageOf(units: PostUnit[], more: Partial<PostContent> = {}, name = 'Ada'
     { language: 'en', blocks: [{ kind: 'article', published: 0, files: [], author: { name }, content }] },
     { hasReplies: true, hasFiles: true },
   )
-  const shown: string = showdown.makeHtml(html)
+  const shown: string = converter.makeHtml(html)
   const all = DomUtils.findAll(() => true, parseDocument(shown))
   const images = all
     .filter((one) => one.name === 'img' && one.attribs['alt'])
