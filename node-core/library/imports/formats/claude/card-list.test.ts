@@ -4,7 +4,7 @@ import { cardList } from './card-list.ts'
 it('says what a recipe’s numbers mean', () => {
   const ingredients = [{ id: '0001', name: 'oats', amount: 250, unit: 'g' }]
   const steps = [{ id: 's1', content: 'Chill the {0001}.', timer_seconds: 2700 }]
-  expect(cardList({ title: 'Biscuits', base_servings: 6, ingredients, steps }).split('\n')).toEqual([
+  expect(cardList({ base_servings: 6, title: 'Biscuits', ingredients, steps }).split('\n')).toEqual([
     '- Biscuits · Servings: 6',
     '  - Ingredients',
     '    - oats · 250 g',

@@ -7,6 +7,7 @@ const MAX_DEPTH = 6
 const setting = /(?:^|_)(?:ids?|colou?r|icon|style|mode|layout|type|lang|index)$|itude$|^show_|_feedback$/
 /** These say what they are without a label. */
 const unlabelled = /^(?:value|title|name|label|text|content|description|summary|prompt|question|url)$/
+const heading = /^(?:title|name|prompt|question)$/
 
 function labelOf(name: string): string {
   const words = name.replace(/^base_|_(?:id|seconds)$/g, '').replaceAll('_', ' ')
@@ -30,7 +31,7 @@ function wordsOf(record: JsonObject, name: string, value: Json): string | undefi
   if (setting.test(name) || (name === 'unit' && 'amount' in record)) return undefined
   if (name === 'amount') return `${shown} ${text(record['unit']) ?? ''}`.trim()
   if (unlabelled.test(name)) return shown
-  return `${labelOf(name)}: ${name.endsWith('_seconds') && typeof value === 'number' ? durationOf(value) : shown}`
+  return `${labelOf(name)}: ${name.endsWith('_seconds') && Number(shown) > 0 ? durationOf(Number(shown)) : shown}`
 }
 
 /** A quiz's solution follows its options. */
@@ -41,7 +42,7 @@ function linesOf(value: Json, depth: number): string[] {
   const list = arr(value)
   if (list) return list.flatMap((one) => linesOf(arr(one) ? { value: one } : one, depth))
   const record = obj(value) ?? { value }
-  const fields = Object.entries(record)
+  const fields = Object.entries(record).sort(([a], [b]) => Number(heading.test(b)) - Number(heading.test(a)))
   const lineOf = (isLate: boolean): string =>
     fields.flatMap(([name, field]) => (isSolution(name) === isLate && wordsOf(record, name, field)) || []).join(' · ')
   const lists = fields.flatMap(([name, field]) => {
