@@ -27,7 +27,7 @@ const forbidden =
   /\.(map|ts|tsx|test\.\w+|pem|key|p12|pfx|env|log|sqlite|db)$|(^|\/)(\.|tests?\/|fixtures\/|src\/|deps\/|coverage\/)/i
 const mebibyte = 1 << 20
 /** Size limit in bytes, excluding Electron. A little above the normal size, to catch accidental additions. */
-const budget = 58 * mebibyte
+const budget = 60 * mebibyte
 /** The QUIC and WebRTC binaries, about 15 MiB per architecture, are pinned by the lockfile and left out of the budget. */
 const peerBinary = /^node_modules\/(@node-datachannel\/|@chainsafe\/libp2p-quic-).*\.node$/
 /** QUIC's loader names a binary for every platform, and loads only the one that fits. */

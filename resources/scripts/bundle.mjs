@@ -57,6 +57,15 @@ const computedModules = new Map([
 const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }
 
 /**
+ * MathJax imports a default font of 1 MB, which it ignores when it is given another one.
+ * @type {import('vite').Plugin}
+ */
+const withoutDefaultFont = {
+  name: 'without-default-font',
+  load: (id) => (id.endsWith('@mathjax/src/mjs/output/svg/DefaultFont.js') ? 'export const DefaultFont = null' : undefined),
+}
+
+/**
  * Importing a built-in module as ESM evaluates all its getters. That loads a second HTTP client and the root
  * certificates, which take 2 MB, and for `util` it delays each thin client by 5 ms. As CommonJS they load on use.
  * @type {import('vite').Plugin}
@@ -113,7 +122,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineText, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
+  plugins: [inlineText, withoutDefaultFont, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
