@@ -12,6 +12,7 @@ import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 import { circleOf, joinCircle } from '../kit/social/feed.ts'
+import { linkHost } from '../kit/social/link-host.ts'
 
 vi.setConfig({ testTimeout: 240_000 })
 const url = 'https://plots.example/leeks'
@@ -87,6 +88,25 @@ it.for(['0.8.0', 'this release'])('opens an invite file with facts from a known 
     expect.objectContaining({ doubt: 'unmatched-edit' }),
   )
 })
+
+it.for(['zlib', 'none'])(
+  'opens a hosted link with its picture and replies on 0.8.0, with compression %s',
+  async (compression, context) => {
+    await requires(context, 'release')
+    await using old = await userOn(await releasedMachine({}, releases['0.8.0']), 'old')
+    await using author = await socialNode({ handle: 'author' })
+    await using host = await linkHost()
+    host.settings.compression = compression
+    const items = [await importTurns(author, 'Leeks', ['When?', [said('$$\\frac{1}{2}$$'), painting]], 'claude')]
+    const { id: share } = await author.call('shares.create', { items, policy: { link: true } })
+    const { link } = await author.call('web-links.upload', { share, host: host.url })
+    await author.call('web-links.answer', { share, text: 'In April.' })
+    const { content, files, replies } = await old.call('web-links.open', { link })
+    expect(content).toEqual((await author.call('shares.get', { share })).content)
+    expect(Buffer.from(files[0], 'base64')).toHaveLength(content.attachments[0].size)
+    expect(replies).toMatchObject([{ by: 'author', text: 'In April.' }])
+  },
+)
 
 it('adds nothing to a share of 0.7.0 until an edit was previewed', async (context) => {
   await requires(context, 'release')

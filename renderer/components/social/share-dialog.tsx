@@ -28,6 +28,7 @@ import { ContentOptions, includesOtherParts } from './content-options.tsx'
 import { Checkbox, Field, Fold, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
 import { usePhonesLeftOut, useReachesPhones } from './delta-chat/notices.tsx'
+import { reveal } from './links/host-choice.tsx'
 import { AwaitedDeletion, Uploading } from './links/hosted-link.tsx'
 import { LinkOptions, useLinkPlan } from './links/link-options.tsx'
 import { usePageNotes } from './links/page-notes.tsx'
@@ -245,7 +246,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           setReplies={(allowed) => save({ ...draft, guestReplies: allowed })}
         />
         {policy.public && !policy.link && <NeedsAddress kind="public" />}
-        {page.notes}
+        {page.notes && <div ref={reveal}>{page.notes}</div>}
         {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
       </NeedsProfile>
       {initial.quotePassage && shown?.content.quote && (

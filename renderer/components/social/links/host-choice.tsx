@@ -20,6 +20,9 @@ export function useLinkHost(enabled = true): LinkHost | null | undefined {
 
 export const nameOfHost = (url: string): string => new URL(url).host
 
+/** A ref for what the user must read before pressing the dialog's button. On a phone, it can appear below the edge. */
+export const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
+
 /** `children` are further ways to get a link. */
 export function SuggestedHost({ suggestion: { host, error, next }, children }: { suggestion: Suggestion; children?: ReactNode }) {
   const text = useText()
@@ -31,7 +34,7 @@ export function SuggestedHost({ suggestion: { host, error, next }, children }: {
           <ErrorNotice error={error} again={next} />
         </ErrorSubject>
       ) : (
-        <p role="status" aria-busy={!host}>
+        <p ref={host && reveal} role="status" aria-busy={!host}>
           {host
             ? text(host.viewer === name ? 'links.host.suggested' : 'links.host.suggested.site', {
                 host: name,
