@@ -70,8 +70,13 @@ it('shows that an upload waits, and offers the next host after a refusal', async
   answer.resolve()
   await shows(`goes to ${nameOf(other)}, which a stranger runs`)
   expect(other.count('create')).toBe(0)
+
+  await using third = await linkHost()
+  host.settings.directory.push(third.url)
+  other.settings.fault = (operation, response) => operation === 'create' && refuse(response)
   await press(`Use ${nameOf(other)} and copy link`)
-  expect(await shownLink()).toContain(other.url)
+  await press(`Use ${nameOf(third)} and copy link`)
+  expect(await shownLink()).toContain(third.url)
 })
 
 it('says before the press what a link cannot show', async () => {

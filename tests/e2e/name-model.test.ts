@@ -43,6 +43,7 @@ it(
     await dialog.getByText('no text leaves the computer').waitFor()
     expect(hub.starts).toEqual([])
     await press(dialog, 'Download (261 MB)')
+    await press(dialog, 'Show text')
     await dialog.getByRole('checkbox', { name: /^Share without the full check/ }).waitFor()
     expect(await share.isDisabled()).toBe(true)
     await dialog.locator('[data-kind=name]', { hasText: 'grace okafor' }).first().waitFor(slowly)

@@ -13,7 +13,7 @@ import type { SvgImage } from '../../view/made/svg.ts'
 const LINE_WIDTH = 380
 const FONT_SIZE = 18
 /** MathJax draws in thousandths of the font size. `axis` is the height of a fraction's bar above the baseline. */
-const units = { perPixel: 1000 / FONT_SIZE, margin: 120, axis: 250 } as const
+const units = { perPixel: 1000 / FONT_SIZE, margin: 180, axis: 250 } as const
 /** MathJax leaves the lines of tables and boxes to the page's stylesheet. */
 const lineStyles = '[data-line],[data-frame]{stroke-width:70px;fill:none}.mjx-dashed{stroke-dasharray:140}use{stroke-width:3}'
 

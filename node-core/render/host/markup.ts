@@ -61,7 +61,7 @@ const ancestorsOf = ({ parent }: Node): Element[] => (parent && isElement(parent
 const tag = (name: string, inside: string, names?: string): string =>
   `<${name}${names ? ` class="${names}"` : ''}>${inside}</${name}>`
 const folded = (summary: string, inside: string): string =>
-  tag('details', tag('summary', escapeForHost(summary)) + inside, 'mb-3')
+  tag('details', tag('summary', escapeForHost(summary), 'btn-link') + inside, 'mb-3')
 const label = (text: string): string => tag('p', tag('b', escapeForHost(text)), 'small text-uppercase mb-1')
 const startsRightToLeft = (text: string): boolean => /^\P{L}*[\p{sc=Arabic}\p{sc=Hebrew}]/u.test(text.slice(0, 200))
 
@@ -143,7 +143,7 @@ function write(node: Node, text: Text): string {
   let inside = childrenOf(node, text, isRow ? ' · ' : '')
   if (name === 'td' || name === 'th') return cell(node, inside)
   if (inside === '') return ''
-  if (name === 'summary') return tag(name, inside)
+  if (name === 'summary') return tag(name, inside, 'btn-link')
   if (name === 'a') {
     const href = safeHref(attribs['href'] ?? '')
     return href ? `<a href="${escapeForHost(href)}" rel="noreferrer">${inside}</a>` : inside

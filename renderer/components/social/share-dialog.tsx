@@ -360,7 +360,13 @@ function Sent({ sent, close }: { sent: SentShare; close: () => void }) {
       {!isHosted && invitation}
       <Recipients share={share} />
       <AwaitedDeletion share={share} />
-      <ShareLink share={share} invite={sent.invite?.link} failure={sent.error} copied={() => setCopied(true)} />
+      <ShareLink
+        share={share}
+        invite={sent.invite?.link}
+        failure={sent.error}
+        failedAt={sent.failedAt}
+        copied={() => setCopied(true)}
+      />
       {isHosted && invitation && <Fold title={text('file.save')}>{invitation}</Fold>}
       {!sent.invite && <p className={css.soft}>{text('social.share.keep')}</p>}
       <div className={`${dialog.actions} ${css.footer}`}>

@@ -64,6 +64,7 @@ export interface MakeProps {
   /** Goes inside the link. */
   invite?: string | undefined
   failure?: unknown
+  failedAt?: string | undefined
   /** If given, a new link is copied, and this is called. */
   copied?: (() => void) | undefined
 }
@@ -71,26 +72,26 @@ export interface MakeProps {
 const isHostFault = (error: unknown): boolean => isVivimError(error) && error.code.startsWith('link-host-')
 
 /** `failure` is that of the upload which the dialog has tried. After a host's failure, another host is suggested. */
-export function MakeLink({ share, invite, failure, copied }: MakeProps) {
+export function MakeLink({ share, invite, failure, failedAt, copied }: MakeProps) {
   const text = useText()
   const host = useLinkHost()
   const language = usePageLanguage()
   const { mutate, error, isPending, isIdle } = useAction()
   const [hadFiles, setHadFiles] = useState(true)
-  const [tried, setTried] = useState<string[]>([])
+  // A host that was tried is not suggested again.
+  const [tried, setTried] = useState(failedAt ? [failedAt] : [])
   const [wantsHost, setWantsHost] = useState(false)
   const problem = isIdle ? failure : error
-  // A host that was tried is not suggested again.
-  const failed = [...new Set([...(host && failure ? [host.url] : []), ...tried])]
-  const isSuggesting = host ? isHostFault(problem) && host.url === failed.at(-1) : wantsHost
-  const suggestion = useSuggestion(isSuggesting, failed)
+  const hasFailed = Boolean(problem) && host?.url === tried.at(-1)
+  const isSuggesting = !isPending && (host ? hasFailed && isHostFault(problem) : wantsHost)
+  const suggestion = useSuggestion(isSuggesting, tried)
   const { id, state, hostedLink, reachable, policy } = share
   if (host === undefined || policy.maxViews || (!host && reachable && !hostedLink)) return null
   if (state !== 'active') return <p className={css.soft}>{text('links.waiting')}</p>
   if (isPending) return <Uploading host={nameOfHost(tried.at(-1) ?? '')} />
   function upload(url: string, files: boolean): void {
     setHadFiles(files)
-    setTried([...failed.filter((one) => one !== url), url])
+    setTried([...tried.filter((one) => one !== url), url])
     mutate(async (call) => {
       if (url !== host?.url) await call(webLinks['web-links.set-host'], { url })
       const { link } = await call(webLinks['web-links.upload'], { share: id, host: url, invite, language, files })
@@ -115,7 +116,7 @@ export function MakeLink({ share, invite, failure, copied }: MakeProps) {
         )}
         {host && (
           <Button onClick={() => upload(host.url, true)}>
-            {text(problem ? 'links.again' : 'links.upload', { host: nameOfHost(host.url) })}
+            {text(hasFailed ? 'links.again' : 'links.upload', { host: nameOfHost(host.url) })}
           </Button>
         )}
         {host && mayShrink && <Button onClick={() => upload(host.url, false)}>{text('links.upload.without-files')}</Button>}

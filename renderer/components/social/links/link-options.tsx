@@ -18,8 +18,9 @@ export interface LinkOutcome {
   /** The host that has yet to answer the upload. */
   uploadingTo?: string | undefined
   isCopied?: boolean
-  /** Why the upload failed. The share itself was saved. */
+  /** Why the upload failed, and at which host. The share itself was saved. */
   error?: unknown
+  failedAt?: string | undefined
 }
 
 interface Choices {
@@ -77,7 +78,7 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
         const isFresh = done.reachable && done.state === 'active' && done.link !== share?.link && (uploads || !invite)
         return { share: done, isCopied: Boolean(isFresh && done.link && (await copyText(done.link))) }
       } catch (error) {
-        return { share: saved, error }
+        return { share: saved, error, failedAt: hostUrl }
       }
     },
   }
