@@ -9,8 +9,12 @@ export interface Field {
   isCopy?: boolean | undefined
   /** `@name@host` is a deliberate mention here, and not an email address. */
   hasMentions?: boolean | undefined
+  /** The share's title, which comes first. */
+  isTitle?: boolean | undefined
   /** An attached source file. */
   isCode?: boolean | undefined
+  /** The language of a code block, a document or a file, as in `html` or `mermaid`. */
+  language?: string | undefined
   /** Who wrote it. Default: `user`. */
   voice?: Voice | undefined
   /** Its place in the conversation. Stand-ins are numbered in this order, so that later messages do not change them. The exception is an old health or money detail that counts only once a later message says whose it is. */

@@ -13,7 +13,7 @@ const statementEnd = /[)\]"'];\s?$/
 const statementSign = /\w[([](?!s\))|=|^\s*(?:return|echo|export|throw|yield|\}) /
 const notProse = /`[^`\n]{1,80}`|\b(?:https?:\/\/|data:\w+\/)\S+|(?<![!-~])[!-~]{80,}/g
 
-const isCodeLine = (line: string): boolean =>
+export const isCodeLine = (line: string): boolean =>
   line.length < 300 && (codeLine.test(line) || (statementEnd.test(line) && statementSign.test(line)))
 
 function withoutCode(message: string): string {

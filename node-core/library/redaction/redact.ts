@@ -12,7 +12,7 @@ import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Scans } from './detect/blocks.ts'
 import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
-import { disjoint, occurrences, type Span } from './detect/spans.ts'
+import { coveredBy, disjoint, occurrences, type Span } from './detect/spans.ts'
 import type { Field } from './field.ts'
 import { isJson } from './is-json.ts'
 import { listedFinds, MAX_DOCUMENTS, MAX_OTHER_WORDS } from './limits.ts'
@@ -23,6 +23,7 @@ import { modelNames, type ScoredPassage } from './people/model-names.ts'
 import { titleStart } from './people/name-forms.ts'
 import { otherWordsIn } from './people/other-words.ts'
 import type { Candidates } from './people/people.ts'
+import type { KnownNames } from './people/persons.ts'
 import { type Replacement, replaceInFields } from './replace.ts'
 import { createStandIns } from './stand-ins.ts'
 
@@ -33,7 +34,10 @@ export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' |
   withoutLexicon?: boolean | undefined
 }
 export interface Redacted
-  extends Pick<SharePreview, 'redactions' | 'uncertain' | 'otherWords' | 'documents' | 'moreWords' | 'otherLanguage'> {
+  extends Pick<
+    SharePreview,
+    'redactions' | 'uncertain' | 'otherWords' | 'documents' | 'moreWords' | 'otherLanguage' | 'ownName' | 'brokenCode'
+  > {
   /** One for each field. */
   texts: string[]
   /** One list for each field. */
@@ -61,12 +65,6 @@ function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail' | 'personal'>
 /** These kinds have one entry for a person or thing, however it is spelled. */
 const grouped = new Set<Span['kind']>(redaction.shape.personal.unwrap().options)
 
-/** `spans` are disjoint and in order. */
-function coveredBy(spans: readonly Span[]): (span: Span) => boolean {
-  const starts = spans.map(({ start }) => start)
-  return ({ start, end }) => (spans[countUpTo(starts, start) - 1]?.end ?? 0) >= end
-}
-
 /** The longest spelling names the entry. */
 function addForm(entry: Redaction, form: string): void {
   const { text, forms = [] } = entry
@@ -86,7 +84,7 @@ async function candidatesIn(
   const earlier = names.flatMap(({ kind, spellings }) => (kind === 'word' ? spellings : []))
   const otherWords = [...new Map([...words, ...earlier].map((word) => [fold(word), word])).values()]
   const hiddenWords = accept.length > 0 ? otherWords.filter((word) => accept.includes(wordId(word))) : []
-  return { lexicon, isInAnswers, people, employers, otherWords, hiddenWords, hasOtherLanguage }
+  return { lexicon, hasTitle: !!fields[0]?.isTitle, isInAnswers, people, employers, otherWords, hiddenWords, hasOtherLanguage }
 }
 
 /** The second list: faint finds, and then possible names. `unlisted` are the mentions that no entry of another list covers. */
@@ -174,7 +172,7 @@ function inCopies<One extends Span>(
     const { isCopy, order } = fields[index] ?? {}
     const spans = (isCopy && order !== undefined && byUnit.get(order)) || []
     if (spans.length === 0) return []
-    const originals = new Map(spans.map((span) => [text.slice(span.start, span.end), span]))
+    const originals = new Map(spans.filter(({ value }) => !value).map((span) => [text.slice(span.start, span.end), span]))
     const within = text.slice(copy.start, copy.end)
     const isWhole = ({ start, end }: Range): boolean => !/\w/.test(within.charAt(start - 1) + within.charAt(end))
     return occurrences(within, new Set(originals.keys()), 'custom', 2, isWhole).flatMap(({ start, end }) => {
@@ -183,6 +181,20 @@ function inCopies<One extends Span>(
       return span && !isHidden(span) ? span : []
     })
   })
+}
+
+/** The name to ask the user about. With more names of addresses than two, the text is a list of other people. */
+function possibleOwnName(
+  personal: readonly Span[],
+  entries: ReadonlyMap<string, Redaction>,
+  { answers = [] }: KnownNames = {},
+): Redacted['ownName'] {
+  const found = new Set(personal.flatMap(({ hasAddress, identity }) => (hasAddress && entries.get(`name ${identity}`)) || []))
+  if (found.size > 2 || answers.some(({ isOwn }) => isOwn)) return undefined
+  const entry = [...found]
+    .sort((a, b) => b.count - a.count)
+    .find(({ text }) => !answers.some(({ name }) => fold(name) === fold(text)))
+  return entry && { id: entry.id, text: entry.text }
 }
 
 /** Error: `bad-request` for an unknown region. */
@@ -231,8 +243,8 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
   const visible: Mark[] = []
   const ids = new Map<string, string>()
   for (const { span } of ordered) {
-    const original = text.slice(span.start, span.end)
-    const replacement = standIn(span, original)
+    const original = span.value ?? text.slice(span.start, span.end)
+    const replacement = span.isRest ? '' : standIn(span, original)
     const list = listOf(span)
     const thing = (grouped.has(span.kind) && span.identity) || original
     const key = `${span.kind} ${thing}`
@@ -243,13 +255,16 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     if (!entry && (lists[list].size < listedFinds[list] || options.accept?.includes(id) || options.keep?.includes(id))) {
       const isAccepted = !!options.accept?.includes(id)
       const isApplied = isAccepted || (byDefault[list] && !options.keep?.includes(id))
-      entry = { id, ...kindOf(span), text: original, replacement, count: 0, applied: isApplied }
+      entry = { id, ...kindOf(span), text: original, replacement: standIn(span, original), count: 0, applied: isApplied }
+      if (list !== 'redactions' || span.isGuess) entry.guess = true
       lists[list].set(key, entry)
     }
+    if (entry && list === 'redactions' && !span.isGuess) delete entry.guess
     if (entry) addForm(entry, original)
-    if (entry && !fieldAt(span.start)?.isCopy) entry.count++
+    if (entry && !span.isRest && !fieldAt(span.start)?.isCopy) entry.count++
     const { kind, start, end } = span
-    if (entry ? entry.applied : byDefault[list]) applied.push({ id, kind, start, end, text: replacement })
+    if (entry ? entry.applied : byDefault[list])
+      applied.push({ id, kind, start, end, text: replacement, ...(span.value && { value: span.value }) })
     else visible.push({ id, kind: markKind(kind), start, end, hidden: false, replacement })
   }
 
@@ -275,7 +290,13 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const id = wordIds.get(fold(identity))
     if (id) visible.push({ id, kind: 'word', start, end, hidden: false })
   }
-  const hidden = disjoint([...leftOut, ...applied, ...inCopies(text, fields, placed, applied)])
+  for (const span of applied) if (span.isRest) span.text = ''
+  const plain = disjoint([...leftOut, ...applied, ...inCopies(text, fields, placed, applied)])
+  // The parsers are loaded only for a share that may have code.
+  const mayHaveCode = plain.length > 0 && fields.some((field) => field.language || /```|~~~|^\s*</.test(field.text))
+  const { spans: hidden, broken } = mayHaveCode
+    ? await (await import('./keep-code.ts')).keepingCode(text, fields, placed, plain)
+    : { spans: plain, broken: 0 }
   const hiddenMarks = hidden.map(
     ({ id, kind, start, end, text: replacement }): Mark => ({ id, kind: markKind(kind), start, end, hidden: true, replacement }),
   )
@@ -286,6 +307,8 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     uncertain: [...lists.secrets.values(), ...lists.personal.values()],
     ...wordList,
     documents: documents.length > 0 ? documents : undefined,
+    ownName: possibleOwnName(personal, lists.personal, options.known),
+    brokenCode: broken || undefined,
     otherLanguage: candidates.hasOtherLanguage || undefined,
     names: names(),
     scans,

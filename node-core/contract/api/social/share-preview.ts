@@ -23,6 +23,10 @@ export const redaction = z.object({
   replacement: z.string().describe('The text that stands in its place, such as “[redacted email]”.'),
   count,
   applied: z.boolean(),
+  guess: z
+    .boolean()
+    .optional()
+    .describe('True if only its shape or doubtful wording speaks for the find. Absent if it is certain.'),
 })
 export type Redaction = z.output<typeof redaction>
 const personalDocument = redaction.pick({ id: true, applied: true }).extend({
@@ -98,6 +102,15 @@ export const sharePreview = z
       .array(personalDocument)
       .optional()
       .describe('Up to 100 pasted or attached documents that are personal as a whole. Only `accept` leaves one out.'),
+    ownName: redaction
+      .pick({ id: true, text: true })
+      .optional()
+      .describe(
+        'A name beside an email address, which may be the user’s. `shares.set-words` takes the answer, and it is not asked again.',
+      ),
+    brokenCode: count
+      .optional()
+      .describe('How many pages, diagrams and JSON texts may no longer work because of what is hidden.'),
     marked: z.array(markedText).optional().describe('The texts that have finds, and where each find stands.'),
     moreWords: count.optional().describe('How many less likely words are not listed.'),
     otherLanguage: z.boolean().optional().describe('True if some prose is not English, so that fewer names are found.'),

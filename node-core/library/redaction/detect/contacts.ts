@@ -29,7 +29,9 @@ export function findEmails(text: string): Span[] {
     const extension = labels.length > 2 && !domains.has(domain.toLowerCase()) ? domain.length + 1 : 0
     const top = (extension ? labels.at(-2) : domain)?.toLowerCase() ?? ''
     const isAddress = domains.has(top) && (!extension || /^(?:com|org|net|edu|[a-z]{2})$/.test(top))
-    if (isAddress && !notEmail.test(name + rest) && !isUrlPassword && !nobodysEmail.test(name + rest))
+    // A calendar's ids have this form too.
+    const isId = before(text, start, 4) === 'UID:'
+    if (isAddress && !isId && !notEmail.test(name + rest) && !isUrlPassword && !nobodysEmail.test(name + rest))
       spans.push({ kind: 'email', start, end: index + rest.length - extension })
   }
   return spans
@@ -39,13 +41,14 @@ const mention = new RegExp(`@(${mentionAddress})`, 'dgi')
 /** A mentioned person is sent the share for review, so text that someone else wrote must never mention anyone by default. */
 export const findMentions = (text: string): Span[] => matchSpans(text, mention, 'email')
 
-/** A whole run of digits and separators. Longer runs are tables of numbers. A country code starts a new run. */
-const phoneShape = /(?<![\w+.,/-]|\d[ )](?!\(?\+\d{1,3}[ )]))(?:\+|\(\+?)?\d(?:[ ./()-]{0,2}\d){6,16}(?!\w|[.,/-]\d)/g
+/** A whole run of digits and separators. Longer runs are tables of numbers. A country code starts a new run, and a time ends one. */
+const phoneShape =
+  /(?<![\w+.,/-]|\d[ )](?!\(?\+\d{1,3}[ )]))(?:\+|\(\+?)?\d(?:[ ./()-]{0,2}\d){6,16}(?!\w|[.,/-]\d|(?<=\D\d\d?):\d\d(?!\d))/g
 const phoneLabel =
   /(?:phone|\bt[eé]l(?:efon\w{0,6}|[eé]fono)?|\b(?:call|mobile?|cell|fax|whatsapp|handy\w{0,6}|rufnummer|m[oó]vil|celular|ll[aá]m[ae]\w{0,4}|portable|joignable|(?:reach|text|ring) (?:me|her|him|us)|or ring|my number))\b\D{0,20}$|(?:電話|携帯|連絡先|هاتف|جوال|موبايل|رقمي|واتساب)\D{0,12}$/i
 /** Decimals, dates and IP addresses. */
 const notPhone =
-  /^\+?(?:\d+\.\d+(?: .*)?|[1-9]\d?(?:\.\d{3})+|\d\d[./-]\d\d[./-](?:\d\d){1,2}(?: \d\d?)?|(?:19|20)\d\d[/-]\d\d[/-]\d\d(?: .*)?|\d{1,3}(?:\.\d{1,3}){3}(?:[/ ].*)?)$/
+  /^\+?(?:\d+\.\d+(?: .*)?|[1-9]\d?(?:\.\d{3})+|\d\d?[./-]\d\d?[./-](?:\d\d){1,2}(?: \d\d?)?|(?:19|20)\d\d(?:[/.-] ?\d\d?){2}\.?(?:[ /].*)?|\d{1,3}(?:\.\d{1,3}){3}(?:[/ ].*)?)$/
 /** A familiar layout counts even if libphonenumber considers the number unassigned, or it stands beside another, such as a ZIP code. */
 const familiar = /(?<![\w+.,/-])(?:1[ .-])?(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}(?!\w|[.,/-]\d)/g
 const digitsOf = (text: string): string => text.replaceAll(/\D/g, '')
@@ -68,7 +71,7 @@ const nationalLayout =
 const otherNumber =
   /(?:order|invoice|tracking|isbn|serial|part|sku|ref(?:erence)?|ticket|version|bestell|rechnung|sendung|artikel|pedido|factur|commande|population|habitant|注文)\D{0,16}$|[#=$€£] ?$/i
 /** Set aside for examples, and free numbers of companies. */
-const nobodysPhone = /^\(?(?:0800|0120|1?[ -]?\(?8(?:00|88|77|66)\)?[ -])|^\(?123\)?[ -]?456[ -]?7890$|^0?123456789/
+const nobodysPhone = /^\(?(?:0800|0120|1?[ -]?\(?8(?:00|88|77|66)\)?[ -])|^\(?123\)?[ -]?456[ -]?7890$|^0?123456789|^[0 -]+$/
 
 export function findPhones(text: string, country: CountryCode | undefined): Span[] {
   const isValidIn = (written: string, where: CountryCode | undefined): boolean => {
@@ -78,11 +81,14 @@ export function findPhones(text: string, country: CountryCode | undefined): Span
   }
   const runs = matchSpans(text, phoneShape, 'phone', (written, start) => {
     if (notPhone.test(written) || nobodysPhone.test(written)) return false
+    if (/^(?:19|20)\d{6} \d\d?:/.test(text.slice(start, start + 12))) return false
     if (/^\(?\+[1-9]/.test(written)) return digitsOf(written).length >= 8
     const lead = before(text, start, 30)
     if (phoneLabel.test(lead)) return true
     if (/^[1-9]\d*$|\([^)]*$/.test(written) || otherNumber.test(lead)) return false
-    if (isValidIn(written, country)) return true
+    // A row of small numbers, such as coordinates or bytes, is valid somewhere. It must also be grouped as phone numbers are.
+    const isRow = written.split(' ').length > 3 && !/^(?:00|011)[1-9]/.test(written) && !nationalLayout.test(written)
+    if (isValidIn(written, country)) return !isRow || parsePhoneNumberFromString(written, country)?.formatNational() === written
     const end = start + written.length
     if (!nationalLayout.test(written) || /^ ?(?:€|euros?|habitant)/.test(text.slice(end, end + 9))) return false
     const nearby = text.slice(Math.max(0, start - 200), end + 100)

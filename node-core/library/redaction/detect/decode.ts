@@ -1,4 +1,6 @@
 /** Decodes escaped text into what a reader sees, and maps positions back. */
+import { decodeHTMLStrict } from 'entities/decode'
+import { attempt } from '../../../contract/attempt.ts'
 import type { Span } from './spans.ts'
 
 export interface Decoded {
@@ -24,7 +26,7 @@ export function countUpTo(sorted: readonly number[], value: number): number {
   return low
 }
 
-/** `plainOf` returns at most one UTF-16 unit, or the escape itself to leave it. */
+/** `plainOf` returns at most one character, or the escape itself to leave it. */
 function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, plainOf: (found: string) => string): Decoded {
   const pieces: string[] = []
   /** From each decoded position on, the source is `shifts` characters further. */
@@ -66,32 +68,37 @@ export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
   decode(unquoteBlocks(text, ranges), ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
 
 const urlAndHtml =
-  /%(?:[cC][3-9a-fA-F]|[dD][\da-fA-F]|[eE][1-9a-cA-C]%[89abAB][\da-fA-F])%[89abAB][\da-fA-F]|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);/
+  /%(?:[cdCD][\da-fA-F]|[eE][\da-fA-F]%[89abAB][\da-fA-F])%[89abAB][\da-fA-F]|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{1,7}|#[xX][\da-fA-F]{1,6}|[A-Za-z][A-Za-z\d]{1,30});/
     .source
 const escapes = new RegExp(
   [
-    /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])/.source,
+    /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|u\{[\da-fA-F]{1,4}\}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])/.source,
     urlAndHtml,
-    /[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|[^\t\n\r\P{Cc}]\[[\d;]{0,20}m/u.source,
+    /[\u00ad\u200b-\u200f\u2060\ufeff\u00a0\u2002-\u200a\u202f\u2010\u2011]|[^\t\n\r\P{Cc}]\[[\d;]{0,20}m/u.source,
   ].join('|'),
   'gu',
 )
 const pathEscapes = new RegExp(String.raw`(?<=\p{L})[\\^\x60] (?=\p{L})|\\u0[\da-fA-F]{3}|${urlAndHtml}`, 'gu')
-const named: Record<string, string> = { n: '\n', r: '\r', t: '\t', quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' }
+const named: Record<string, string> = { n: '\n', r: '\r', t: '\t' }
+
+/** A character as it looks: a special space or hyphen as the plain one, and an invisible one as nothing. */
+const asSeen = (character: string): string =>
+  character
+    .replace(/[\u00ad\u200b-\u200f\u2060\ufeff]/, '')
+    .replace(/[\u00a0\u2002-\u200a\u202f]/, ' ')
+    .replace(/[\u2010\u2011]/, '-')
 const hexCharacter = (digits: string): string => String.fromCharCode(Number.parseInt(digits, 16))
 
 function unescapeAny(found: string): string {
   // A quote inside a shell string must not end the string.
   if (found[0] === "'") return '’'
-  if (found[0] === '%') return found.length > 5 ? decodeURIComponent(found) : hexCharacter(found.slice(-2))
-  if (found[0] === '&') {
-    const name = found.slice(1, -1)
-    return named[name] ?? (name[1] === 'x' ? hexCharacter(name.slice(2)) : String.fromCharCode(Number(name.slice(1))))
-  }
-  if (found[0] !== '\\') return found === '\u00a0' ? ' ' : ''
+  if (found[0] === '%')
+    return found.length > 5 ? asSeen(attempt(() => decodeURIComponent(found)) ?? found) : hexCharacter(found.slice(-2))
+  if (found[0] === '&') return asSeen(decodeHTMLStrict(found))
+  if (found[0] !== '\\') return found.length === 1 ? asSeen(found) : ''
   if (found.endsWith('\n')) return ''
   const rest = found.slice(found.lastIndexOf('\\') + 1)
-  return rest.length > 1 ? hexCharacter(rest.slice(1)) : (named[rest] ?? rest)
+  return rest.length > 1 ? asSeen(hexCharacter(rest.slice(1).replace('{', ''))) : (named[rest] ?? rest)
 }
 
 /** Like `decodeEscapes` for paths, in which a backslash before a letter is a separator. */
@@ -102,6 +109,12 @@ export const decodePaths = (text: string): Decoded =>
 const lineNumber = /(?<=[\n\0])(?: {0,6}L?\d{1,6}(?:[\t→]|[:|-])|[\w./-]{0,200}[./]\w{1,40}[:-]\d{1,6}[:-]|\+(?= ))/g
 
 export const withoutLineNumbers = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], lineNumber, () => '')
+
+/** Tags that do not part the text around them, in HTML and SVG. */
+export const inlineTag =
+  /<\/?(?:a|abbr|b|bdi|code|del|em|font|i|ins|kbd|mark|s|small|span|strong|sub|sup|tspan|u|wbr)(?:\s[^<>\0]{0,500}|\/)?>|<!-- ?-->/gi
+
+export const withoutInlineTags = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], inlineTag, () => '')
 
 /** A letter with separate accents, or a Korean syllable in parts, as in file names from macOS. */
 const decomposed = /\p{L}\p{M}{1,3}|[\u1100-\u1112][\u1161-\u11c2]{1,2}/gu

@@ -8,11 +8,13 @@ import { findAddresses } from './addresses.ts'
 import { createScanner, type Scans } from './blocks.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findInUrls } from './credentials.ts'
-import { decodeEscapes, decodeJson, decodePaths, type Range, withAsciiDigits } from './decode.ts'
+import { decodeEscapes, decodeJson, decodePaths, type Range, withAsciiDigits, withoutInlineTags } from './decode.ts'
 import { findDetails } from './details.ts'
+import { betweenTags, findOtherSpellings } from './displayed.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
 import { findSecrets } from './secrets.ts'
-import { literal, type Span } from './spans.ts'
+import { coveredBy, disjoint, literal, type Span } from './spans.ts'
+import { findVendorTokens } from './tokens.ts'
 
 export interface DetectOptions extends PeopleOptions {
   /** A country whose national phone numbers count in any language. Defaults to the system's. */
@@ -29,7 +31,10 @@ export interface DetectOptions extends PeopleOptions {
 
 const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
 
-const phraseSource = (phrase: string): string => literal(phrase.normalize()).replaceAll(/\s+/g, '\\s+')
+const mayStay: readonly Span['kind'][] = ['word', 'document', 'uncertain']
+
+const phraseSource = (phrase: string): string =>
+  literal(phrase.normalize().replaceAll(/[\u2010\u2011]/g, '-')).replaceAll(/\s+/g, '\\s+')
 const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
 
 /** Includes overlapping matches. In a text that repeats itself, an earlier match would otherwise leave the selected one in view. */
@@ -69,16 +74,30 @@ export async function detect(
     ...phrases.flatMap((pattern) => phraseSpans(form, pattern)),
   ]
 
-  const spans = [
+  const phonesIn = (part: string): Span[] => findPhones(part, isSupportedCountry(country) ? country : undefined)
+  function acrossTags(part: string): Span[] {
+    const shown = withoutInlineTags(part)
+    if (shown.text === part) return []
+    return [findEmails, phonesIn, findNumbers, findVendorTokens]
+      .flatMap((rule) => rule(shown.text))
+      .map((span) => ({ ...span, start: shown.position(span.start), end: shown.position(span.end - 1) + 1 }))
+  }
+  const emails = scanText('emails', findEmails)
+
+  const inSource = [
     ...(await findSecrets(text, options.bare ?? [], scanText, scanAsync)),
     ...scanText('numbers', findNumbers),
     ...findDetails(reading, scan),
     ...addresses,
-    ...findPeople(reading, scan, { authors: scanText('authors', findAuthors), addresses }, candidates, options),
-    ...scanText('emails', findEmails),
-    ...scanText('phones', (part) => findPhones(part, isSupportedCountry(country) ? country : undefined)),
+    ...findPeople(reading, scan, { authors: scanText('authors', findAuthors), addresses, emails }, candidates, options),
+    ...emails,
+    ...scanText('phones', phonesIn),
     ...inBothForms(text),
-  ].map(read.source)
+  ]
+  const isFound = coveredBy(disjoint(inSource.filter(({ isListed, kind }) => !isListed && !mayStay.includes(kind))))
+  const split = scanText('across tags', acrossTags).flatMap((span) => (isFound(span) ? [] : betweenTags(text, span)))
+  const respelled = findOtherSpellings(text, [...inSource, ...split], [...redact, ...words])
+  const spans = [...inSource, ...split, ...respelled.filter((span) => span.kind === 'custom' || !isFound(span))].map(read.source)
   const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
   // Text that was selected in a preview is spelled as in the source, with its escapes.
   const asSelected = text === source ? [] : redact.flatMap((phrase) => phraseSpans(source, new RegExp(literal(phrase), 'g')))

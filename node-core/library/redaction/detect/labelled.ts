@@ -109,6 +109,7 @@ export interface Value {
   text: string
   start: number
   quoted: boolean
+  isGuess?: boolean
 }
 
 /** The quoted string or the word at `at`. */
@@ -119,7 +120,12 @@ export function valueAt(text: string, at: number): Value | undefined {
   const found = text.slice(...range)
   return { text: quoted ? found : found.replace(afterValue, ''), start: range[0], quoted: !!quoted }
 }
-export const spanOf = ({ text, start }: Value): Span => ({ kind: 'secret', start, end: start + text.length })
+export const spanOf = ({ text, start, isGuess }: Value): Span => ({
+  kind: 'secret',
+  start,
+  end: start + text.length,
+  ...(isGuess && { isGuess }),
+})
 
 /** Names of variables, and the labels of forms. */
 const isName = (value: string): boolean =>
@@ -167,13 +173,17 @@ const nameEnd = /[\w-]{0,40}/y
 const lineEnd = /[ \t]{0,20}(?:[\r\n\0"'`<]|#|$)/y
 
 /** The Spanish “clave” is also the key to a problem, a “palabra clave” is a keyword, and the Italian “parola” is any word. */
-function isFigurative(name: string, lead: string, joint: string, value: string): boolean {
+function isFigurative(name: string, lead: string, joint: string, { text: value, quoted }: Value, rest: string): boolean {
   if (!/(?:clave|parola)$/i.test(name)) return false
   if (/(?:palabra|frase)s?[ _]clave$/i.test(lead + name)) return !(/\bmi /i.test(lead) && isPasswordLike(value))
   const isOwned =
     /\b(?:mi|tu|su|nuestra|nueva) $/i.test(lead) ||
     /wi-?fi|acceso|cuenta|usuario|correo|mail|banco|router|ordine|\b(?:mea|este)\b/i.test(joint)
-  const isOrdinary = !/[\d@#$%^&*+_]|\p{Ll}\p{Lu}/u.test(value) && !(/^\S+$/.test(value) && isPasswordLike(value))
+  // One word in quotes is stated as a password would be, unless it is a verb with its object.
+  const isVerb = /^\p{Ll}+[aei]r$/u.test(value) && /^. (?!y |pero |para |si )\p{Ll}/u.test(rest)
+  if (quoted && !isVerb && /^clave$/i.test(name) && /^ es:? $/.test(joint) && !/\s/.test(value)) return false
+  const isAside = !quoted && value.startsWith('(')
+  const isOrdinary = !/[\d@#$%^&*+_]|\p{Ll}\p{Lu}/u.test(value) && (isAside || !(/^\S+$/.test(value) && isPasswordLike(value)))
   return /^(?:clave|parola)$/i.test(name) && !isOwned && !/^["']? ?[:=]/.test(joint) && isOrdinary
 }
 
@@ -183,10 +193,29 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     const joint = matchAt(pattern, text, end)?.[0]
     const value = joint === undefined ? undefined : valueAt(text, end + joint.length)
     if (!value || !joint || (form === 'quoted' && !value.quoted)) continue
-    if (isFigurative(name, before(text, start, 12), joint, value.text)) continue
+    if (
+      isFigurative(
+        name,
+        before(text, start, 12),
+        joint,
+        value,
+        text.slice(value.start + value.text.length, value.start + value.text.length + 12),
+      )
+    )
+      continue
     // The next alternative of a regular expression.
     if (joint === '|' && /\(\?[:=!]|\(\w+\||\[\^|\/[gim]{1,3}$/.test(value.text)) return undefined
     const lead = before(text, start, 40)
+    // The other branch of a condition, the caption of a form's control, and the next setting.
+    if (/\? ["']$/.test(lead) && /^["'] : $/.test(joint)) return undefined
+    if (joint.endsWith('>') && /<(?:label|button)\b[^<>]*$/.test(before(text, start, 200)) && !/\d/.test(value.text))
+      return undefined
+    if (
+      form === 'loose' &&
+      /^(?:\$env:)?[A-Z]{3,}(?:_[A-Z]+)*=(?![=\s])/.test(text.slice(value.start, value.start + 60)) &&
+      !/[:：]| is /.test(joint)
+    )
+      continue
     const isFlag =
       /^--?\w/.test(name) && /^[ =]$/.test(joint) && !value.text.startsWith('-') && /\d|[a-z]-[a-z]|^[a-z]{8,}$/.test(value.text)
     const isSetting =
@@ -213,9 +242,14 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     const isProse = form === 'loose' && !isLiteral && (label === 'token' || label === 'key')
     if (isProse && (/^ (?:id|name|fingerprint)\b/i.test(joint) || /^[Ss]ession$|[a-z]Session$|^SESSION$/.test(name))) continue
     if (isProse && !(isRandom(value.text) || (label === 'token' && /secret/i.test(name) && /\D\d/.test(value.text)))) continue
+    // “Pat” also stands for a pattern. Outside the name of a setting, the value must look like a token.
+    const isAbbreviation = /(?:[_-]p|[a-z]P)at$/.test(name) && !/git|ado|azure|token|api/i.test(name)
+    if (isAbbreviation && !/\d/.test(value.text) && !isRandom(value.text)) return undefined
     if (isSecret(label, value, isLiteral)) {
+      // An assignment says what its value is. A comparison, an argument or a sentence only suggests it.
+      const isGuess = isAbbreviation || (label !== 'password' && (form === 'loose' ? !isLiteral : /[,(]|[!=]=/.test(joint)))
       const rest = !value.quoted && value.text.length > 195 ? matchAt(valueRest, text, value.start + value.text.length)?.[0] : ''
-      return { ...value, text: value.text + (rest ?? '') }
+      return { ...value, text: value.text + (rest ?? ''), isGuess }
     }
     if (form === 'assigned' && value.quoted) return undefined
   }
@@ -250,7 +284,9 @@ export function findInTables(text: string): Span[] {
     }
     table = undefined
     if (line.length > 300 || line.search(keyword) < 0) continue
-    const separator = line.includes('|') ? '|' : /(?:^|")\w+(?:[,;\t][\w"][\w" ]*)+\r?$/.exec(line)?.[0].match(/[,;\t]/)?.[0]
+    const separator = line.includes('|')
+      ? '|'
+      : /(?:^|")\w+(?: \w+){0,3}"?(?:[,;\t][\w"][\w" ]*)+\r?$/.exec(line)?.[0].match(/[,;\t]/)?.[0]
     const columns = separator && !/\|\||[=(]/.test(line) ? columnLabels(line, separator) : []
     // In a table of settings, the names are in the first column and `valueAfter` reads the rows.
     const isHeader = separator !== '|' || /^\r?\n[ |+:]*-[-:| ]/.test(text.slice(index + line.length, index + line.length + 12))

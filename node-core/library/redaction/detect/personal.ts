@@ -76,12 +76,18 @@ const fullName = String.raw`[\p{L}][\p{L}\p{M}\d'’._-]{0,40}(?: [\p{L}][\p{L}\
 const authors = [
   String.raw`(?:\b(?:Author|Commit|Committer|Tagger|From|[A-Z][A-Za-z-]{2,20}-[Bb]y):[ \t]{1,9}|\b(?:author|committer) (?=[^\n<]{1,80}<\S{1,100}> \d)|--author[= ]["']|"author": "|\bauthors = \[")(${fullName}) <`,
   String.raw`(?:\bgit config (?:--\w{1,10} )?user\.name |\bGIT_(?:AUTHOR|COMMITTER)_NAME=|\buser\.name=|--author=)["']?(${fullName})`,
-  String.raw`(?:\bGit user: |\nAuthor: {1,9})(${fullName})(?=[\r\n\0"]|$)`,
+  String.raw`(?:\bGit user: |\bcommit [\da-f]{7,64}[^\n]{0,200}(?:\nMerge: [^\n]{1,100})?\nAuthor: {1,9})(${fullName})(?=[\r\n\0"]|$)`,
   String.raw`<(?<=(\p{Lu}[\p{L}\p{M}'’.-]{1,40}(?: (?:(?:van|von|der?|da|di) )?\p{Lu}[\p{L}\p{M}'’.-]{0,40}){1,2}) <)[\w.+-]{1,64}@`,
-  String.raw`\bname["']?(?::| =) ?["'](\p{Lu}[^"\n]{1,60})["'],\s{0,20}["']?email\b`,
+  String.raw`\b(?:author|committer)s?["']?(?::| =) ?\[?\s{0,20}\{\s{0,20}["']?name["']?(?::| =) ?["'](\p{Lu}[^"\n]{1,60})["'],\s{0,20}["']?email\b`,
   String.raw`\b[\da-f]{7,40}(?: - | \| |[|\t])(${fullName})(?:,| \|)? ?[|\t(]?\d{1,2} (?:second|minute|hour|day|week|month|year)s? ago`,
   String.raw`\[user\](?:\s{1,20}\w{1,20} ?= ?\S{1,100}){0,3}?\s{1,20}name ?= ?"?(${fullName})`,
   String.raw`\b[\da-f]{7,40} (?:\S{1,200} +)?\((${fullName}) {1,40}\d{4}-\d\d-\d\d `,
+].map((source) => new RegExp(source, 'dgu'))
+
+/** Scripts' headers and sample data are written like this too, so these names are only guesses. */
+const doubtfulAuthors = [
+  String.raw`(?:(?<![^\n\0])[ \t#*/;'"-]{0,8}(?:[Aa]uth?ore?|Auteur):|@author|__author__ =)[ \t]{1,9}["']?(${fullName})(?=["']?(?:[\r\n\0]|$| [(-]))`,
+  String.raw`\bname["']?(?::| =) ?["'](\p{Lu}[^"'\n]{1,60})["'],\s{0,20}["']?email\b`,
 ].map((source) => new RegExp(source, 'dgu'))
 
 export function findAuthors(text: string): Span[] {
@@ -89,9 +95,11 @@ export function findAuthors(text: string): Span[] {
     !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|Test|Example|J(?:ohn|ane) Doe|me$)\b|bot$/i.test(name)
   // The patterns that start with a commit's hash are slow, and most texts have none.
   const hasHash = /\d[\da-f]{0,39}[ |\t](?<=[\da-f]{7}.)|[a-f]{7}/.test(text)
-  return authors
-    .filter(({ source }) => hasHash || !source.startsWith('\\b[\\da-f]'))
-    .flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
+  const find = (pattern: RegExp): Span[] => matchSpans(text, pattern, 'name', isPerson)
+  return [
+    ...authors.filter(({ source }) => hasHash || !source.startsWith('\\b[\\da-f]')).flatMap(find),
+    ...doubtfulAuthors.flatMap(find).map((span) => ({ ...span, isGuess: true })),
+  ]
 }
 
 const compact = (text: string): string => text.replaceAll(/[ -]/g, '').toUpperCase()
@@ -139,10 +147,21 @@ const rareCard =
 const otherNumber =
   /(?:\b|_)(?:id|ean|gtin|isbn|bar ?code|seed|hash|order|tracking|timestamp)s?(?:-13| number| is)*\W{0,4}$|[=[] ?$/i
 
+/** One in ten of a long row of numbers has a valid checksum. */
+const isInSeries = (text: string, found: string, start: number): boolean =>
+  /\d{6}, ?\d{6,}, ?$/.test(before(text, start, 50)) &&
+  /^, ?\d{6}/.test(text.slice(start + found.length, start + found.length + 8)) &&
+  !/card/i.test(before(text, start, 100))
+
 const findCards = (text: string): Span[] =>
   [
     ...matchSpans(text, card, 'card', isCard),
-    ...matchSpans(text, rareCard, 'card', (found, start) => isCard(found) && !otherNumber.test(before(text, start, 30))),
+    ...matchSpans(
+      text,
+      rareCard,
+      'card',
+      (found, start) => isCard(found) && !otherNumber.test(before(text, start, 30)) && !isInSeries(text, found, start),
+    ),
   ].map((span) => ({ ...span, identity: compact(text.slice(span.start, span.end)) }))
 
 const idLabel = anyOf(String.raw`

@@ -1,25 +1,40 @@
 /** Runs the rules for secrets, for a share and for an assistant alike. */
 import { findCredentials, findSecretData } from './credentials.ts'
-import { decodeEscapes, withAsciiDigits, withoutLineNumbers } from './decode.ts'
+import { decodeEscapes, type Range, withAsciiDigits, withoutLineNumbers } from './decode.ts'
 import { findDoubtfulSecrets } from './doubtful.ts'
 import { findInTables, findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { before, occurrences, type Span, withRecurrences } from './spans.ts'
 import { findSpokenSecrets } from './spoken-secrets.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
-import { usedAsNames } from './used-as-name.ts'
+import { declaredNames, usedAsNames } from './used-as-name.ts'
+import { isWordy } from './values.ts'
 
 /** Gives a rule's finds in the whole text, perhaps from a cache. */
 type RunRule<Result> = (name: string, rule: (text: string) => Result) => Result
 
-/** A secret also counts where it recurs without its label. A password that is a short word would blank out prose. */
+/**
+ * A secret also counts where it recurs without its label. A password that is a short word would blank out prose.
+ * A guess that is made of words does not count inside a longer name that code declares.
+ */
 function recurrences(text: string, spans: readonly Span[]): Span[] {
-  const secrets = spans
-    .flatMap(({ kind, start, end }) =>
-      kind === 'secret' && end - start >= 6 && end - start <= 500 ? text.slice(start, end) : [],
+  const valuesOf = (some: readonly Span[]): Set<string> =>
+    new Set(
+      some
+        .flatMap(({ kind, start, end }) =>
+          kind === 'secret' && end - start >= 6 && end - start <= 500 ? text.slice(start, end) : [],
+        )
+        .filter((secret) => !/^[a-z]{1,10}$/i.test(secret)),
     )
-    .filter((secret) => !/^[a-z]{1,10}$/i.test(secret))
-  return occurrences(text, new Set(secrets), 'secret')
+  const certain = valuesOf(spans.filter(({ isGuess }) => !isGuess))
+  const places = occurrences(text, valuesOf(spans), 'secret')
+  const isDoubtful = ({ start, end }: Range): boolean => !certain.has(text.slice(start, end)) && isWordy(text.slice(start, end))
+  const nameAround = ({ start, end }: Range): string =>
+    /\w*$/.exec(before(text, start, 40))?.[0] + text.slice(start, end) + /^\w*/.exec(text.slice(end, end + 40))?.[0]
+  const names = declaredNames(text, places.filter(isDoubtful).map(nameAround))
+  return places
+    .filter((span) => !(isDoubtful(span) && names.has(nameAround(span))))
+    .map((span) => (certain.has(text.slice(span.start, span.end)) ? span : { ...span, isGuess: true }))
 }
 
 /** A password that is a short word counts only where it is all that its line says. */
@@ -46,6 +61,15 @@ function withoutNames(text: string, spans: readonly Span[]): Span[] {
   return spans.filter((span) => !(names.has(textOf(span)) && isWeak(span)))
 }
 
+/** A guess is wrong if the conversation's code declares it as a name. */
+function withoutDeclared(text: string, spans: readonly Span[]): Span[] {
+  const textOf = ({ start, end }: Span): string => text.slice(start, end)
+  const mayBeName = (span: Span): boolean =>
+    !!span.isGuess && (isWordy(textOf(span)) || /^[A-Za-z_]+(?:\d{1,3}[A-Za-z_]*)?$/.test(textOf(span)))
+  const names = declaredNames(text, spans.filter(mayBeName).map(textOf))
+  return spans.filter((span) => !(mayBeName(span) && names.has(textOf(span))))
+}
+
 /** `text` is decoded. `known` are the finds of `bareSecrets`. The spans have the kind `secret` or `uncertain`, and may overlap. */
 export async function findSecrets(
   text: string,
@@ -58,11 +82,15 @@ export async function findSecrets(
     ...scanText('labelled', acrossLines),
     ...findInTables(text),
     ...scanText('credentials', findCredentials),
-    ...scanText('passwords', findPasswords),
+    ...scanText('passwords', findPasswords).map((span) => ({ ...span, isGuess: true })),
     ...spoken,
-    ...scanText('random strings', findRandomStrings),
+    ...scanText('random strings', findRandomStrings).map((span) => ({ ...span, isGuess: true })),
   ]
-  const secrets = [...(await scanAsync('secretlint', lintSecrets)), ...scanText('tokens', findVendorTokens), ...labelled]
+  const secrets = [
+    ...(await scanAsync('secretlint', lintSecrets)),
+    ...scanText('tokens', findVendorTokens),
+    ...withoutDeclared(text, labelled),
+  ]
   let covered = 0
   const whole = secrets
     .sort((a, b) => a.start - b.start)

@@ -1,5 +1,6 @@
 /** Ranges of text that a rule found. Every rule's patterns are anchored or bounded, to run in linear time. */
 import type { Redaction } from '../../../contract/api/social/share-preview.ts'
+import { countUpTo, type Range } from './decode.ts'
 
 export interface Span {
   kind: Redaction['kind'] | NonNullable<Redaction['detail'] | Redaction['personal']> | 'uncertain' | 'word' | 'document'
@@ -15,6 +16,14 @@ export interface Span {
   isListed?: boolean
   /** Found only because the same text was recognized elsewhere. */
   recurs?: boolean
+  /** Only its shape, or syntax that has other uses, speaks for it. A guess needs evidence to be hidden elsewhere. */
+  isGuess?: boolean
+  /** What a reader sees here, if the source spells it in another way. */
+  value?: string
+  /** Continues a value after an inline tag. It is removed without a stand-in of its own. */
+  isRest?: boolean
+  /** A name that stands beside an email address, or that the address spells. */
+  hasAddress?: boolean
 }
 
 /**
@@ -70,6 +79,12 @@ export function disjoint<One extends Span>(spans: readonly One[]): One[] {
     }
   }
   return joined
+}
+
+/** `spans` are disjoint and in order. */
+export function coveredBy(spans: readonly Range[]): (range: Range) => boolean {
+  const starts = spans.map(({ start }) => start)
+  return ({ start, end }) => (spans[countUpTo(starts, start) - 1]?.end ?? 0) >= end
 }
 
 /** Every occurrence of `known`, in one pass however many there are. Strings under `shortest` characters are ignored. */

@@ -4,9 +4,10 @@ import { wordlist } from '@scure/bip39/wordlists/english.js'
 import { lintSource } from '@secretlint/core'
 import { secretLintProfiler } from '@secretlint/profiler'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'
+import { countUpTo } from './decode.ts'
 import { findInTables, findLabelled } from './labelled.ts'
-import { anyOf, before, matchAt, matchSpans, type Span } from './spans.ts'
-import { base64Text, isHex, isPatterned, isPlaceholder, isRandom, isUuid } from './values.ts'
+import { anyOf, before, coveredBy, matchAt, matchesOf, matchSpans, type Span } from './spans.ts'
+import { base64Text, isHex, isLocation, isPatterned, isPlaceholder, isRandom, isUuid } from './values.ts'
 
 /**
  * `filter-comments` would let a "secretlint-disable" comment in the text turn scanning off. The others report a whole URL or
@@ -104,8 +105,8 @@ const identifierLead =
 /** Folders that programs make for their temporary files. */
 const temporaryFolder = /(?:\/(?:tmp|var\/folders|private\/var|\.cache)\/|\\Temp\\)[^\s"']{0,160}$/
 
-/** Whether the sentence around a token calls it a key, a hash or identifier, or neither. */
-function calledA(text: string, start: number, end: number): 'key' | 'public' | undefined {
+/** What the sentence around a token calls it. `perhaps`: it speaks of a key, but the syntax does not tie the two. */
+function calledA(text: string, start: number, end: number): 'key' | 'perhaps' | 'public' | undefined {
   const lead =
     before(text, start, 100)
       .replace(/:\**\s*(?:```\w*\s*)?$/, ': ')
@@ -118,7 +119,9 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
   if (/^(?: *1[\t→])?$/.test(lead) && printsSecret.test(before(text, start, 160))) return 'key'
   const name = variable.exec(lead)?.[1]
   if (name && !publicVariable.test(name) && !isUuid(text.slice(start, end))) return 'key'
-  if (publicNearby.test(lead.slice(key ? Math.max(0, key.index - 14) : -40))) return 'public'
+  // A word in an earlier clause does not describe the key.
+  const clause = key ? lead.slice(Math.max(0, key.index - 14, lead.lastIndexOf(', ', key.index))) : lead.slice(-40)
+  if (publicNearby.test(clause)) return 'public'
   const callee = argument.exec(lead)?.[1]
   if (callee && !takesData.test(callee) && (end - start === 32 || /[g-z].*[G-Z]|[G-Z].*[g-z]/.test(text.slice(start, end))))
     return 'key'
@@ -132,7 +135,7 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
     !/get|find|load|hash/i.test(lead.slice(key.index))
   )
     return 'key'
-  if (key) return /=(?!%s)|\{|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
+  if (key) return /=(?!%s)|\{|["'][,:] /.test(lead.slice(key.index)) ? 'perhaps' : 'key'
   return /^["'`]? (?:is|as|was|for|an?|the) (?:\w+ ){1,4}?(?<!public |primary |cache )(?:key|token|secret|password)\b/i.test(
     text.slice(end, end + 60),
   )
@@ -164,7 +167,7 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   if (/^\/?[a-z]{2,20}\/[a-z\d]{2,20}-[a-z\d]{2,20}-|^(?:[a-z]{2,20}-){3}/.test(found) && !/key|token|secret|live/.test(found))
     return undefined
   const called = calledA(text, start, end)
-  if (called) return called === 'key' ? 'secret' : undefined
+  if (called === 'key' || called === 'public') return called === 'key' ? 'secret' : undefined
   const [, prefix = '', body = ''] = /^((?:[a-z][a-z\d]{1,11}[_-]){1,3})([A-Za-z\d]{20,}|[\w-]{32,})$/.exec(found) ?? []
   if (
     /(?:^|[_-])(?:key|[op]at|tok|token|secret|api|live|prod|dev)[_-]|(?:^|[\d_-])sk[_-]/.test(prefix) ||
@@ -176,18 +179,47 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
     isHex(body || found) ||
     /(?:^|[+-]|^[a-z]{1,6}\/)[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
     /[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(found)
-  return found.length >= 24 && found.length <= 200 && !isHash && !isPatterned(found) ? 'uncertain' : undefined
+  // Directly after “key”, whatever brackets and quotes stand between, even such a string is worth a look.
+  const followsKey = called === 'perhaps' && !isUuid(found) && /(?:key|token|secret)\W{1,8}$/i.test(before(text, start, 20))
+  return found.length >= (followsKey ? 20 : 24) && found.length <= 200 && (followsKey || !isHash) && !isPatterned(found)
+    ? 'uncertain'
+    : undefined
+}
+
+const substitution =
+  /(?<=\b(?:sed|perl)\b[^\n\0]{0,300}?["' ;]|:%)s([/|#@,])((?:\\.|(?!\1)[^\n\0]){0,300})\1((?:\\.|(?!\1)[^\n\0]){16,500})\1/dg
+
+/** The two sides of `s/old/new/` read like a path. Each is judged on its own, with the rest of its command as its label. */
+function inSubstitutions(text: string): Span[] {
+  if (!/\b(?:sed|perl) |:%s/.test(text)) return []
+  return matchesOf(text, substitution).flatMap(({ 0: command, indices = [] }) =>
+    indices.slice(2).flatMap(([from, to] = [0, 0]) =>
+      matchSpans(text.slice(from, to), longRun, 'uncertain').flatMap(({ start, end }): Span | [] => {
+        const value = text.slice(from + start, from + end)
+        const words = command.replace(value, ' ').replaceAll(/[/|#@,]/g, ' ')
+        if (!isRandom(value) || isPlaceholder(value) || isPatterned(value) || isLocation(value)) return []
+        const isKey = /key|token|secret|passw/i.test(words)
+        if (!isKey && (publicNearby.test(words) || publicPrefix.test(value) || isUuid(value))) return []
+        return { kind: isKey ? 'secret' : 'uncertain', start: from + start, end: from + end }
+      }),
+    ),
+  )
 }
 
 export function findRandomStrings(text: string): Span[] {
   // Certificates and public keys are lines of random characters.
   const blocks = matchSpans(text, /-----BEGIN (?:CERTIFICATE|[A-Z ]{0,10}PUBLIC KEY)[A-Z ]{0,10}-----[\w+/=\s]*/g, 'uncertain')
   let next = 0
-  return matchSpans(text, longRun, 'secret').flatMap(({ start, end }) => {
+  const runs = matchSpans(text, longRun, 'secret').flatMap(({ start, end }) => {
     while ((blocks[next]?.end ?? Infinity) <= start) next++
     const kind = (blocks[next]?.start ?? Infinity) <= start ? undefined : classify(text, start, end)
     return kind ? { kind, start, end } : []
   })
+  const isSecret = coveredBy(runs.filter(({ kind }) => kind === 'secret'))
+  const substituted = inSubstitutions(text).filter((span) => !isSecret(span))
+  const starts = substituted.map(({ start }) => start)
+  const holdsOne = ({ start, end }: Span): boolean => countUpTo(starts, end - 1) > countUpTo(starts, start - 1)
+  return [...runs.filter((span) => span.kind === 'secret' || !holdsOne(span)), ...substituted]
 }
 
 /** A line break, or the quotes between two joined strings, and then more of a token. */

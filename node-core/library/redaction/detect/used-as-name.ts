@@ -24,3 +24,22 @@ export function usedAsNames(text: string, finds: Iterable<string>): Set<string> 
   })
   return new Set(uses.map(({ start, end }) => text.slice(start, end)))
 }
+
+const namesElement = /(?:\b(?:id|class(?:Name)?)=["'](?:[\w-]+ )*|getElementById\(["'`]|\bcase ["'])$/
+const startsMember = /(?:[{,]\s*|\n[ \t]+)["']?$/
+/** After a key, a list, an object or a number. A word or a string could follow a password in a table or a note. */
+const memberValue = /^["']?: ?(?:[[{(]|\d[\d.]*[,\s}]|(?:function|true|false)\b|new )/
+const asSelector = /(?:[\n{},>]\s*|querySelector(?:All)?\(["'`])[.#]$/
+
+/** Those of `finds` that code in `text` declares: as a variable, a function, a member, or an element's id or class. */
+export function declaredNames(text: string, finds: Iterable<string>): Set<string> {
+  const uses = occurrences(text, new Set(finds), 'word', 3, ({ start, end }) => {
+    const [lead, rest] = [before(text, start, 60), text.slice(end, end + 20)]
+    if (/^[\w-]/.test(rest)) return false
+    if (declared.test(lead)) return /^ ?[(:={<;,]/.test(rest)
+    if (asSelector.test(lead)) return /^(?: ?\{|["'`]\))/.test(rest)
+    if (/(?:^|[\n\0])[ \t]*(?:(?:self|this)\.)?$/.test(lead) && rest.startsWith(' = ')) return true
+    return namesElement.test(lead) || (startsMember.test(lead) && memberValue.test(rest))
+  })
+  return new Set(uses.map(({ start, end }) => text.slice(start, end)))
+}

@@ -4,7 +4,7 @@ import { anyOf } from './spans.ts'
 const placeholderPart =
   /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|\{[a-z_.]+\(\)\}|^sk-(?:[a-z]{1,4}\d{0,2}-){1,2}$|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
 const reference =
-  /^(?:<.*>|\[.*\]|\{[\w.:[\]'" ]*\}?|\([a-z ]*\)|\$(?:[A-Z_][A-Z_\d]*|[a-z_]+(?:[A-Z][a-z]+)*|\d|env:\w+)(?:->\w+)*|%\w+%|%\(?\w*\)?[sdv]|[:@!][a-z_]+|__\w+__|(?:op|vault|arn):.*|(.)\1*)$/
+  /^(?:<.*>|\[.*\]|\{[\w.:[\]'" ]*\}?|\([a-z ]*\)|\$(?:[A-Z_][A-Z_\d]*|[a-z_]+(?:[A-Z][a-z]+)*|\d|env:\w+)(?:->\w+)*|%\w+%|%\(?\w*\)?[sdv]|[:@!][a-z_]+|--[a-z]+(?:-[a-z]+)*|__\w+__|(?:op|vault|arn):.*|(.)\1*)$/
 const notValue = new RegExp(
   `^(?:my|the|a|new|old|some|test)?[_ -]?${anyOf(`
     pass(?:word|wd|phrase)?s? pwd? secrets? tokens? (?:api|secret|access)?[_-]?keys? value null nil none undefined true false yes no
@@ -49,8 +49,9 @@ function isIdentifier(value: string): boolean {
 
 /** Parts of names that have many digits: a time in seconds or milliseconds, and an algorithm. */
 const numberInName = /(?<!\d)1[5-9]\d{8}(?:\d{3})?(?!\d)|^(?:[ex]d?25519|secp256[kr]1|sha256|base64)(?=[A-Z_])/
-/** The name of a setting, alone or with a word as its value, and an attribute in JSX. */
-const setting = /^(?=(?:\w+_)?[A-Z]{4,}(?![A-Z\d]))[A-Z][A-Z\d]*(?:_[A-Z][A-Z\d]*)+(?:=[a-z]*)?$|^[a-zA-Z]+=\{[a-zA-Z.]+\}$/
+/** The name of a setting, alone or with a word as its value, an attribute in JSX, and a list of options. */
+const setting =
+  /^(?=(?:\w+_)?[A-Z]{4,}(?![A-Z\d]))[A-Z][A-Z\d]*(?:_[A-Z][A-Z\d]*)+(?:=[a-z]*)?$|^[a-zA-Z]+=\{[a-zA-Z.]+\}$|^(?:[a-z]+=\w{1,4}(?:,|$)){2,}$/
 
 /** Whether a value looks generated: varied, and not mostly made of pronounceable words as identifiers and paths are. */
 export function isRandom(whole: string): boolean {
@@ -60,9 +61,14 @@ export function isRandom(whole: string): boolean {
   if (numberInName.test(value)) return isRandom(value.replace(numberInName, ''))
   if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value.replaceAll(/ll|[tcsg]h/g, 'l'))) return false
   if (/^[A-Z][a-z]*\d+(?:[A-Z][a-z]{2,}){2,}$/.test(value)) return false
+  // A list of words, such as the names of keys or options, and a rate.
+  if (/^(?:[A-Za-z][a-z][A-Za-z]{0,10}\/){2,}[A-Za-z][a-z][A-Za-z]{0,10}$|^\(?\d{1,3}(?:,\d{3})+\/[a-z]+$/.test(value))
+    return false
   if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value) || setting.test(value)) return false
+  // A name of short parts with a version.
+  if (/^(?:[A-Za-z\d]{1,8}-){3,}v\d{1,2}$/.test(value)) return false
   // Dated names, such as those of models, sessions and Go modules' versions.
-  if (/(?:^|[/-])20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
+  if (/(?:^|[/-])20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|_20\d{6}_\d{4,6}$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
   if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_./-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
   for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
@@ -70,6 +76,9 @@ export function isRandom(whole: string): boolean {
   const separators = value.length - value.replaceAll(/[_/.-]/g, '').length
   return inWords < value.length * 0.6 && separators < value.length * 0.2 && entropy(value) > 2.8
 }
+
+/** Whether a value could be a name in code: it has no symbols, and does not look generated. */
+export const isWordy = (value: string): boolean => /^[A-Za-z_][\w-]*$/.test(value) && !isRandom(value)
 
 /** An alphabet, a ULID, or a name of words and numbers such as `s-8vcpu-16gb-intel`. With a label, it can still be a secret. */
 export function isPatterned(value: string): boolean {
@@ -94,7 +103,7 @@ export const isPasswordLike = (value: string): boolean =>
 /** Whether an unquoted value is an expression: a call, an index, a member, a type or a struct's literal. */
 export const isCode = (value: string): boolean =>
   /^\{[a-z][A-Za-z.]*(?:\+\+|\[\w+\])?\}\/?>/.test(value) ||
-  /^[a-z_]+![[(]|^&?[a-z]+\.[A-Z][A-Za-z]+\{[A-Za-z]*$/.test(value) ||
+  /^(?:\+\+|--)[a-z]+(?:[A-Z][a-z]+)*$|^[a-z_]+![[(]|^&?[a-z]+\.[A-Z][A-Za-z]+\{[A-Za-z]*$/.test(value) ||
   (/^[&*!(]?[A-Za-z_$][\w$]*(?:(?:[?!]?\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
     value,
   ) &&

@@ -43,9 +43,13 @@ const isListed = (word: string, { givenNames, surnames }: Lexicon): boolean =>
 
 /** Whether the rules took an ordinary word of another language for a name. */
 export function isForeignWord({ text, voiceAt }: Reading, { start, end }: Range, lexicon: Lexicon): boolean {
-  const stopWords = languageAt(text, { start, end }, lexicon)?.stopWords
-  if (!stopWords || isIntroduced(text, start)) return false
+  if (isIntroduced(text, start)) return false
   const word = matchAt(firstWord, text, start)?.[0] ?? ''
+  // An accent shows the language of a word such as “está”, whatever is around it.
+  const isAccented = fold(word) !== word.toLowerCase()
+  const ofAccent = isAccented ? lexicon.languages.find(({ stopWords }) => stopWords.has(word.toLowerCase())) : undefined
+  const stopWords = (ofAccent ?? languageAt(text, { start, end }, lexicon))?.stopWords
+  if (!stopWords) return false
   if (followsProfession(text, start) && isAdjective.test(word) && !isListed(word, lexicon)) return true
   if (isPossessive(text, start)) return true
   if (hasTellingCapital(text, start)) return false

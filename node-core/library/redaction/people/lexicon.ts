@@ -64,7 +64,7 @@ const moreNames = setOf(`
 const things = setOf(`
   google amazon netflix spotify youtube instagram facebook whatsapp tiktok snapchat linkedin reddit paypal venmo ebay etsy uber airbnb ikea lego disney
   microsoft samsung sony nintendo xbox playstation minecraft roblox fortnite pokemon barbie kia toyota honda audi nike adidas zara aldi lidl tesco costco walmart
-  gmail github gitlab linux ubuntu docker kubernetes postgres redis jira figma canva photoshop powerpoint iphone ryanair vodafone verizon comcast medicare medicaid
+  gmail github gitlab linux ubuntu docker kubernetes python ethernet bluetooth android postgres redis jira figma canva photoshop powerpoint iphone ryanair vodafone verizon comcast medicare medicaid
   america berlin madrid barcelona rome roma tokyo chicago boston dublin lyon geneva vienna venice milan lisbon munich amsterdam brooklyn halloween ramadan eid diwali hanukkah navidad spanish italian chinese japanese arabic american british indian`)
 const wellKnown = setOf(`
   john~doe jane~doe john~smith jane~smith joe~bloggs max~mustermann erika~mustermann jean~dupont juan~pérez foo~bar 山田太郎

@@ -9,9 +9,12 @@ import { isForeignWord, isWordOfAnswers } from './common-words.ts'
 import type { Reading } from './context.ts'
 import { findDocuments, findInDocuments } from './documents.ts'
 import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
+import { programWords } from './machine-output.ts'
 import type { ModelNames } from './model-names.ts'
 import { isUpper, mayBeName, mentionsOf, searchForm } from './name-forms.ts'
 import { findNames, NAME_REACH } from './names.ts'
+import { couldBePerson, findNamesOfAddresses } from './names-of-addresses.ts'
+import { assistantsOwnNames, isSampleMember, isWordOfTitle } from './nobody.ts'
 import { findOrganizations } from './organizations.ts'
 import { findPassages } from './passages.ts'
 import { findPersons, type KnownNames } from './persons.ts'
@@ -27,6 +30,8 @@ export interface PeopleOptions extends Pick<ShareSource, 'names'> {
 /** What was collected from the prose before the rules run. */
 export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
   lexicon: Lexicon
+  /** Whether the first text is a title. */
+  hasTitle: boolean
   /** Whether an answer has this word in lower case. */
   isInAnswers(word: string): boolean
   /** The words of the second list that the user chose to hide, and the others. */
@@ -34,15 +39,16 @@ export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
   otherWords: readonly string[]
 }
 
-/** `authors` were found in git's output. Names inside `addresses` belong to streets. */
+/** `authors` were found in git's output, or guessed from a header. Names inside `addresses` belong to streets. */
 export function findPeople(
   reading: Reading,
   scan: Scan,
-  { authors, addresses }: { authors: readonly Span[]; addresses: readonly Span[] },
-  { lexicon, isInAnswers, people, employers, hiddenWords, otherWords }: Candidates,
+  { authors: allAuthors, addresses, emails }: Record<'authors' | 'addresses' | 'emails', readonly Span[]>,
+  { lexicon, hasTitle, isInAnswers, people, employers, hiddenWords, otherWords }: Candidates,
   { known, anonymous = false, withoutListed, names: remembered = [] }: PeopleOptions,
 ): Span[] {
   const { text } = reading
+  const authors = allAuthors.filter(({ isGuess }) => !isGuess)
   const fields = findFormFields(reading, scan, lexicon)
   const inFields = (...kinds: Span['kind'][]): Span[] => fields.filter(({ kind }) => kinds.includes(kind))
   const repeated = (...kinds: Span['kind'][]): Span[] => withRecurrences(text, inFields(...kinds), (found) => [found])
@@ -61,12 +67,24 @@ export function findPeople(
   const taken = new Uint8Array(text.length)
   for (const { start, end } of [...byRules, ...addresses]) taken.fill(1, start, end)
   const isNameIn = (part: Reading) => (span: Span) => !isForeignWord(part, span, lexicon)
-  const names = [
+  const isProgramWord = programWords(text, lexicon)
+  const isAssistantsOwn = assistantsOwnNames(reading)
+  const isSample = (span: Span): boolean => isSampleMember(text, span) && isAssistantsOwn(span)
+  const isSomeones = ({ start, end }: Span): boolean =>
+    reading.voiceAt(start) !== 'assistant' || !/@example\.\w+$/i.test(text.slice(start, end))
+  const guessed = [
     ...scan('names', (part) => findNames(withCapitalNames(part, lexicon), lexicon).filter(isNameIn(part)), NAME_REACH),
     ...findUncasedNames(reading, scan, lexicon),
     ...inFields('name'),
     ...(inDocuments.name ?? []).filter(isNameIn(reading)),
   ].filter((span) => !taken[span.start] && !isWordOfAnswers(text, span, isInAnswers, lexicon))
+  const names = [
+    ...guessed.filter(
+      (span) => !isProgramWord(span) && !isAssistantsOwn(span) && !(hasTitle && isWordOfTitle(text, span, lexicon)),
+    ),
+    ...allAuthors.filter((span) => span.isGuess && couldBePerson(text.slice(span.start, span.end), lexicon) && !isSample(span)),
+    ...findNamesOfAddresses(text, emails.filter(isSomeones), lexicon).filter(({ start }) => !taken[start]),
+  ]
   const found = { names, authors, earlier: earlier('name'), fromModel: people }
   const persons = findPersons(searchable, found, { ...known, isAnonymous: anonymous }, lexicon)
   const { passages, faint } = findPassages(

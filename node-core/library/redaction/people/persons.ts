@@ -23,6 +23,8 @@ export interface KnownNames {
   /** The user's names: from the profile, git and exports. */
   own?: readonly string[] | undefined
   contacts?: readonly string[] | undefined
+  /** The user's answers to whether a name is their own. */
+  answers?: readonly { name: string; isOwn: boolean }[] | undefined
   /** The user's login name on this computer. */
   login?: string | undefined
 }
@@ -183,6 +185,8 @@ export function findPersons(
 
   const isPresent = (person: Person): boolean => person.isPresent || isMentioned.has(person)
 
+  const mayName = (key: string): boolean => lexicon.givenNames.has(key) || lexicon.surnames.has(key) || !isOrdinary(key, lexicon)
+
   /** Whether one part of a name, on its own, means a person who is in the text. */
   function meansPresent(person: Person, run: (typeof runs)[number]): boolean {
     const { start, end, key } = run
@@ -190,6 +194,9 @@ export function findPersons(
     if (written.toLowerCase() === written.toUpperCase()) return true
     if (!isUpper(written[0]) && isStopWord(text, run, lexicon)) return isUsedAsName(text, run)
     const isWord = isOrdinary(key, lexicon)
+    // The words of a name such as “Data Team” mean something else on their own.
+    if (isWord && person.parts.size > 1 && person.source === 'text' && person.isSure && !person.parts.keys().some(mayName))
+      return false
     if (!isWord && (key.length > 2 || written === person.parts.get(key))) return true
     // In code and its output, `max` and `MAX` are rarely people.
     if (voiceAt(start) === 'tool' && !/^\p{Lu}\p{Ll}/u.test(written)) return !lexicon.words.has(key) || isUsedAsName(text, run)
@@ -218,8 +225,9 @@ export function findPersons(
     const namesakes = others.map(({ identity }) => identity)
     placed.push({ kind: 'name', start: run.start, end: run.end, person, namesakes, recurs: person.source === 'text' })
   }
-  return placed.map(({ person: { identity, spellings, isSure }, ...span }) => ({
+  return placed.map(({ person: { identity, spellings, isSure, source }, hasAddress, ...span }) => ({
     ...span,
+    ...(hasAddress && source === 'text' && { hasAddress }),
     identity,
     spellings,
     isListed: !isSure,

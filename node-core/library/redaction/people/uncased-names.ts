@@ -44,6 +44,11 @@ function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
   const isGiven = (name: string): boolean =>
     lexicon.givenNames.has(name) ||
     (name.length <= 3 && givenNameEnd.test(name) && !/^(?:[様調椅帽菓]子|[友恋知本大]人|写真)$/.test(name))
+  // Chinese has the same characters, but no kana.
+  const isChinese = ({ start, end }: Span): boolean => {
+    const around = nearby(text, start, end)
+    return !/[ぁ-ヺ]/.test(around + text.slice(start, end)) && /[一-龯]{6}，|，[一-龯]{6}|的/.test(around)
+  }
   return [
     ...matchSpans(text, statedName, 'name'),
     ...matchSpans(
@@ -70,7 +75,11 @@ function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
       const given = name.slice(surnameOf(name, lexicon)?.length).trim()
       return hasSurname(name) && (given === '' || isGiven(given) || /\s/.test(name))
     }),
-  ].filter(({ start, end }) => !notJapaneseName.test(text.slice(start, end)))
+  ].filter(
+    (span) =>
+      !notJapaneseName.test(text.slice(span.start, span.end)) &&
+      (!isChinese(span) || hasSurname(text.slice(span.start, span.end))),
+  )
 }
 
 const arabicWord = '[\u0621-\u0652]{2,15}'

@@ -23,7 +23,15 @@ export interface Checks {
 export interface Finds
   extends Pick<
     SharePreview,
-    'redactions' | 'uncertain' | 'otherWords' | 'documents' | 'moreWords' | 'otherLanguage' | 'nameModel'
+    | 'redactions'
+    | 'uncertain'
+    | 'otherWords'
+    | 'documents'
+    | 'moreWords'
+    | 'otherLanguage'
+    | 'nameModel'
+    | 'ownName'
+    | 'brokenCode'
   > {
   /** The given source, with the names to remember. */
   source: ShareSource

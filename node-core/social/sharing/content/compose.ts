@@ -170,18 +170,21 @@ async function assemble(
   }
   const isUnsplit = (order: number) => material.unsplit?.has(conversationOf(unitIds[order] ?? ''))
   const fields = [
-    ...fieldOf('', draft, 'title'),
+    ...fieldOf('', draft, 'title', { isTitle: true }),
     ...fieldOf('', draft, 'comment', { hasMentions: true }),
     ...fieldOf('', draft, 'warning'),
     ...(draft.quote ? fieldOf('quote.', draft.quote, 'text') : []),
     ...units.flatMap((unit, order) =>
       fieldOf(`units.${order}.`, unit, 'text', {
         continues: !unit.first,
+        language: unit.language,
         voice: isUnsplit(order) ? 'user' : voiceOf(unit),
         order,
       }),
     ),
-    ...units.flatMap((unit, order) => fieldOf(`units.${order}.`, unit, 'code', { isCopy: true, voice: 'tool', order })),
+    ...units.flatMap((unit, order) =>
+      fieldOf(`units.${order}.`, unit, 'code', { isCopy: true, language: unit.language, voice: 'tool', order }),
+    ),
     ...units.flatMap((unit, order) =>
       labels.filter((key) => unit[key]).flatMap((key) => fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order })),
     ),
@@ -190,7 +193,11 @@ async function assemble(
       return [
         ...fieldOf(`attachments.${index}.`, attachment, 'name', { order }),
         ...fieldOf(`attachments.${index}.`, attachment, 'alt', { order }),
-        ...fieldOf(`attachments.${index}.`, report, 'text', { order, isCode: sourceFile.test(attachment.name ?? '') }),
+        ...fieldOf(`attachments.${index}.`, report, 'text', {
+          order,
+          isCode: sourceFile.test(attachment.name ?? ''),
+          language: /\.(html?|svg|json|[jt]sx?)$/i.exec(attachment.name ?? '')?.[1],
+        }),
       ]
     }),
   ]
