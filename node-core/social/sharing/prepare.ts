@@ -19,6 +19,7 @@ import { chooseHighlight } from './content/highlight.ts'
 import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts'
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
+import { revealedBetween, withRevealed } from './content/still-hidden.ts'
 import { summaryUnits } from './content/summary.ts'
 import { unsplitTexts } from './content/unsplit.ts'
 import { versionOfSource } from './content/version.ts'
@@ -186,6 +187,26 @@ const textFields = new Set([
   'stakeholders',
 ])
 
+/**
+ * `given`, with the phrases that the share hides and today's rules alone would show. Only an edit that the author has previewed
+ * may show those.
+ */
+async function stillHiding(
+  deps: SharingDeps,
+  open: OpenPackage,
+  call: AccountCall,
+  given: ShareSource,
+  id: string,
+  old: Snapshot,
+): Promise<ShareSource> {
+  if (old.finds?.length === 0) return given
+  const rebuilt = await prepare(deps, call, { nameModel: given.nameModel }, old).catch(ignoreErrors('conflict', 'not-found'))
+  if (!rebuilt || rebuilt.digest === old.digest) return given
+  const stored = await open(call.account, { id, author: call.account }, old.package)
+  const revealed = revealedBetween(stored, { content: rebuilt.content, files: rebuilt.bodies })
+  return revealed.length > 0 ? { ...given, redact: withRevealed({ ...old.source, ...definedFields(given) }, revealed) } : given
+}
+
 /** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
 export async function prepareEdit(
   deps: SharingDeps,
@@ -197,7 +218,8 @@ export async function prepareEdit(
 ): ReturnType<typeof prepare> {
   const old = share?.snapshot
   try {
-    return await prepare(deps, call, given, old, { isPreviewed })
+    const source = old && !isPreviewed ? await stillHiding(deps, open, call, given, share.id, old) : given
+    return await prepare(deps, call, source, old, { isPreviewed })
   } catch (error) {
     const isTextEdit = Object.entries(definedFields(given)).every(
       ([name, value]) => textFields.has(name) || isDeepStrictEqual(value, old?.source[name as keyof ShareSource]),

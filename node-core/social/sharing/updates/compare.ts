@@ -18,7 +18,8 @@ const isSame = (a: PostUnit, b: PostUnit | undefined): boolean => !!b && unitKey
 const isContinuedBy = (a: PostUnit, b: PostUnit | undefined): boolean =>
   a.role === b?.role && a.kind === b.kind && a.attachment === b.attachment && b.text.startsWith(a.text)
 
-export const STAND_IN = /\[redacted[^\]]*\]/
+/** The second form stands where code allows no brackets. */
+export const STAND_IN = /\[redacted[^\]]*\]|[Rr]edacted(?:_[a-z]+){1,2}(?:_\d+)?/
 /** A longer text in the place of a stand-in counts as a rewrite. */
 const MAX_HIDDEN_LENGTH = 200
 
@@ -37,19 +38,48 @@ function behindStandIns(hidden: PostUnit, shown: PostUnit | undefined): string[]
   return found
 }
 
+const token = new RegExp(`${STAND_IN.source}|[\\p{L}\\p{N}]+|[^]`, 'gu')
+
+/** Like `behindStandIns` for two texts, of which `shown` may also hide something that `hidden` shows. */
+function besideStandIns(hidden: string, shown: string): string[] | undefined {
+  const changes = diffArrays(hidden.match(token) ?? [], shown.match(token) ?? [], { maxEditLength: MAX_EDIT_LENGTH })
+  if (!changes) return undefined
+  const places = [{ before: '', after: '' }]
+  for (const { added, removed, value } of changes) {
+    const place = places.at(-1)
+    if (place && added) place.after += value.join('')
+    else if (place && removed) place.before += value.join('')
+    else places.push({ before: '', after: '' })
+  }
+  const differing = places.filter(({ before, after }) => before || after)
+  if (!differing.every(({ before, after }) => STAND_IN.test(before) || STAND_IN.test(after))) return undefined
+  return differing.flatMap(({ before, after }) => (STAND_IN.test(before) && after.length <= MAX_HIDDEN_LENGTH ? after : []))
+}
+
+const phrasesIn = (texts: readonly string[]): string[] =>
+  texts.flatMap((text) => text.split(STAND_IN).map((piece) => piece.trim())).filter((text) => /[\p{L}\p{N}]/u.test(text))
+
 /** The texts that were hidden in a shared unit, and would now show there. */
-export const revealedBy = ({ added, removed }: Difference): string[] =>
-  removed
-    .filter(({ text }) => STAND_IN.test(text))
-    .flatMap(
-      (old) =>
-        added
-          .values()
-          .map((unit) => behindStandIns(old, unit))
-          .find(Boolean) ?? [],
+export function revealedBy({ added, removed }: Difference): string[] {
+  const inUnit = (old: PostUnit): string[] => {
+    const firstOf = (behind: (unit: PostUnit) => string[] | undefined) => added.values().map(behind).find(Boolean)
+    // Comparing by words is slow, so only a unit that starts or ends in the same way is tried.
+    const isAlike = ({ role, kind, text }: PostUnit): boolean =>
+      role === old.role &&
+      kind === old.kind &&
+      (added.length === 1 || text.slice(0, 8) === old.text.slice(0, 8) || text.slice(-8) === old.text.slice(-8))
+    return (
+      firstOf((unit) => behindStandIns(old, unit)) ??
+      firstOf((unit) => (isAlike(unit) ? besideStandIns(old.text, unit.text) : undefined)) ??
+      []
     )
-    .flatMap((text) => text.split(STAND_IN).map((piece) => piece.trim()))
-    .filter((text) => /[\p{L}\p{N}]/u.test(text))
+  }
+  return phrasesIn(removed.filter(({ text }) => STAND_IN.test(text)).flatMap(inUnit))
+}
+
+/** The same for two versions of one text. */
+export const revealedIn = (hidden = '', shown = ''): string[] =>
+  hidden !== shown && STAND_IN.test(hidden) ? phrasesIn(besideStandIns(hidden, shown) ?? []) : []
 
 export function compareUnits(before: readonly PostUnit[], after: readonly PostUnit[]): Difference {
   const different = before.findIndex((unit, at) => !isSame(unit, after[at]))

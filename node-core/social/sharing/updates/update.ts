@@ -3,7 +3,7 @@
 import { whyUnread } from '../../../contract/api/models.ts'
 import type { MarkedText, Redaction } from '../../../contract/api/social/share-preview.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
-import { MAX_PHRASES, type ShareSource } from '../../../contract/api/social/shares.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
@@ -11,13 +11,14 @@ import type { PostUnit } from '../../../contract/social/post.ts'
 import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
 import { type AccountCall, requireShareable } from '../content/select.ts'
+import { revealedBetween, withRevealed } from '../content/still-hidden.ts'
 import { versionOfSource } from '../content/version.ts'
 import type { SharingDeps } from '../deps.ts'
 import { saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
 import { fingerprintOf, prepare, wholeOf } from '../prepare.ts'
 import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
-import { compareUnits, revealedBy, STAND_IN } from './compare.ts'
+import { compareUnits, STAND_IN } from './compare.ts'
 
 /** Recipients of a growing private post hold its package, so each update repeats only this much of its start. */
 const GROWING_EXCERPT_BYTES = 1500
@@ -142,7 +143,11 @@ export async function prepareUpdate(
       if (!isVivimError(error, 'too-large')) throw error
       throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
     })
-  const { content: before } = await wholeOf(open, account, id, old)
+  const hasTextFile = old.content.attachments.some(({ kind }) => kind === 'file')
+  const stored = hasTextFile
+    ? await open(account, { id, author: account }, old.package)
+    : { ...(await wholeOf(open, account, id, old)), files: [] }
+  const before = stored.content
   // The title is checked as it was written, because its finds recur in the text and have the first numbers.
   let { title } = source
   let prepared = await prepareWith(title)
@@ -155,11 +160,11 @@ export async function prepareUpdate(
   const shown = [...prepared.redactions, ...prepared.uncertain]
     .filter((find) => choices.keep?.includes(find.id))
     .flatMap(({ text, forms = [] }) => [text, ...forms])
-  const revealed = revealedBy(compareUnits(before.units, prepared.content.units)).filter((text) => !shown.includes(text))
+  const revealed = revealedBetween(stored, { content: prepared.content, files: prepared.bodies }).filter(
+    (text) => !shown.includes(text),
+  )
   if (revealed.length > 0) {
-    source.redact = [...new Set([...(source.redact ?? []), ...revealed])]
-    if (source.redact.length > MAX_PHRASES)
-      throw new VivimError('too-large', 'This update would show text that the share hides. Share the conversation again.')
+    source.redact = withRevealed(source, revealed)
     prepared = await prepareWith(title)
   }
   const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
