@@ -7,6 +7,7 @@ import type { FindOutdatedShares } from '../../contract/api/library/imports.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../contract/library/inline-markers.ts'
+import { anyStandIn } from '../../contract/social/stand-ins.ts'
 import { stripEmbeddedImages } from '../../library/redaction/index.ts'
 import { shareSources, sharesOf } from './by-conversation.ts'
 import { asShown } from './content/as-shown.ts'
@@ -14,12 +15,11 @@ import { type AccountCall, pages, selectUnits } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
 import { type Snapshot, shares } from './store.ts'
-import { STAND_IN } from './updates/compare.ts'
 
 const listInput = conversationMethods['conversations.list'].input
 const linesOf = (text: string): string[] => text.split('\n').map((line) => line.trim())
 
-/** Whether the share has a file, or a line of a prompt or an answer, that the same choices no longer select. Redacted lines cannot be compared. */
+/** Whether the share has a file, or a line of a prompt or an answer, that the same choices no longer select. A stand-in matches any text. */
 async function holdsMore(
   deps: SharingDeps,
   call: AccountCall,
@@ -37,10 +37,14 @@ async function holdsMore(
       linesOf(stripEmbeddedImages(withoutCitationMarkers(text))),
     ),
   )
+  // A stand-in can replace several lines, such as an address, so its line is compared with the whole text.
+  const whole = [...selected].join('\n')
+  const isInSource = (line: string): boolean => line.split(anyStandIn).every((piece) => whole.includes(piece.trim()))
+  const isSelected = (line: string): boolean => selected.has(line) || (anyStandIn.test(line) && isInSource(line))
   return units
     .filter(({ kind }) => kind === 'prose' || kind === 'code')
     .flatMap(({ text }) => linesOf(text))
-    .some((line) => /\p{L}/u.test(line) && !STAND_IN.test(line) && !selected.has(line))
+    .some((line) => /\p{L}/u.test(line) && !isSelected(line))
 }
 
 export async function outdatedShares(

@@ -1,12 +1,10 @@
 import { withoutCitationMarkers } from '../../../node-core/contract/library/inline-markers.ts'
-
-/** What redaction writes in place of a find, a home folder or a login. */
-const standIn = /\[redacted[^\]]{0,30}\]|~(?:user\d+)?|\buser\d*\b/
+import { anyStandIn } from '../../../node-core/contract/social/stand-ins.ts'
 
 /** Whether `shared` is `original` after redaction. A share holds no ids of the library, so its text is the only link. */
 export function isSourceOf(original: string, shared: string): boolean {
   const text = withoutCitationMarkers(original).trim()
-  const [first = '', ...rest] = shared.trim().split(standIn)
+  const [first = '', ...rest] = shared.trim().split(anyStandIn)
   if (rest.length === 0) return text === first
   if (!text.startsWith(first) || !text.endsWith(rest.at(-1) ?? '') || ![first, ...rest].some((piece) => /\p{L}/u.test(piece)))
     return false
