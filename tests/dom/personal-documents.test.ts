@@ -47,3 +47,17 @@ it('says beside “Hide all” how many underlined words it leaves', async () =>
   const { dialog } = await openDialog('Tell my landlord, Gareth Pembleton, that the Zorvexa heater is broken.')
   await shows('Underlined words are only guesses', dialog)
 })
+
+it('asks once whether the name beside an address is the user’s, and hides it after a yes', async () => {
+  const { node, dialog } = await openDialog('# Oluwaseyi Nkemelu - dev42@posta.it\nimport os')
+  await shows(/Is “Oluwaseyi Nkemelu” your name\?/, dialog)
+  await press('Yes, hide it', dialog)
+  await shows(/\[redacted name 1\]/, dialog)
+  expect(dialog.textContent).not.toContain('your name?')
+  expect((await node.call('shares.get-words', {})).names).toEqual([{ name: 'Oluwaseyi Nkemelu', isOwn: true }])
+})
+
+it('says that a diagram may not work without a hidden number', async () => {
+  const { dialog } = await openDialog('```mermaid\npie\n  "Phone": 6123456789\n```')
+  await shows(/A page, diagram or piece of code may not work/, dialog)
+})

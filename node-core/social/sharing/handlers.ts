@@ -28,7 +28,7 @@ import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
-import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
+import { answerOwnName, hidesPersonal, nameAnswersOf, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
 export function shareHandlers(
   deps: SharingDeps,
@@ -99,10 +99,14 @@ export function shareHandlers(
     return await deps.announce.view(account, view)
   }
 
-  const alwaysRedacted = async (account: Did) => ({
-    words: await wordsOf(deps, account),
-    ...((await hidesPersonal(deps, account)) && { hidePersonal: true }),
-  })
+  async function alwaysRedacted(account: Did) {
+    const names = await nameAnswersOf(deps, account)
+    return {
+      words: await wordsOf(deps, account),
+      ...((await hidesPersonal(deps, account)) && { hidePersonal: true }),
+      ...(names.length > 0 && { names }),
+    }
+  }
 
   async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
     const { id, published } = await saveShare(deps, open, call, change, existing)
@@ -120,7 +124,7 @@ export function shareHandlers(
       const notUnderstood = await notUnderstoodIn(deps.library, call, source)
       const { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked } = found
       const finds = { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked }
-      const { highlight, unitIds, messageIds, sources, versions, gainsResults } = found
+      const { highlight, unitIds, messageIds, sources, versions, gainsResults, ownName, brokenCode } = found
       return {
         content,
         highlight,
@@ -129,6 +133,8 @@ export function shareHandlers(
         sources,
         versions,
         gainsResults,
+        ownName,
+        brokenCode,
         digest,
         ...finds,
         files,
@@ -164,7 +170,8 @@ export function shareHandlers(
       return { state, url: (state !== 'none' && origin) || null }
     },
     'shares.get-words': (_, { account }) => alwaysRedacted(account),
-    async 'shares.set-words'({ words, hidePersonal }, { account }) {
+    async 'shares.set-words'({ words, hidePersonal, names }, { account }) {
+      if (names) await answerOwnName(deps, account, names)
       if (words) await setWords(deps, account, words)
       if (hidePersonal !== undefined) await setHidesPersonal(deps, account, hidePersonal)
       return alwaysRedacted(account)

@@ -3,6 +3,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { KnownNames } from '../../library/redaction/index.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import type { SharingDeps } from './deps.ts'
+import { nameAnswersOf } from './words.ts'
 
 const MAX_CONTACTS = 1000
 const CONTACTS_PER_STEP = 64
@@ -11,17 +12,21 @@ const CONTACTS_PER_STEP = 64
 const nameIn = (value: string): string[] =>
   value.includes('@') ? (/^\p{L}{2,}[._]\p{L}{2,}(?=[\d+@])/u.exec(value)?.slice(0, 1) ?? []) : [value]
 
-export async function knownNames({ people, identityOf }: SharingDeps, account: Did): Promise<KnownNames> {
-  const [profile, { login, names }, following] = await Promise.all([
+export async function knownNames(deps: SharingDeps, account: Did): Promise<KnownNames> {
+  const { people, identityOf } = deps
+  const [profile, { login, names }, following, answers] = await Promise.all([
     people.profileOf(account),
     identityOf(account),
     people.following(account),
+    nameAnswersOf(deps, account),
   ])
+  const confirmed = answers.flatMap(({ name, isOwn }) => (isOwn ? name : []))
   const ids = following.slice(0, MAX_CONTACTS)
   const contacts = await mapInSteps(ids, CONTACTS_PER_STEP, async (some) => some.map(await people.persons(account, some)))
   return {
     login,
-    own: [...(profile ? [profile.name] : []), ...names, ...(profile ? [profile.handle] : [])].flatMap(nameIn),
+    answers,
+    own: [...(profile ? [profile.name] : []), ...names, ...confirmed, ...(profile ? [profile.handle] : [])].flatMap(nameIn),
     // Someone whose profile has not arrived is named after their id.
     contacts: contacts.map(({ name }) => name).filter((name) => !/[:@/]/.test(name)),
   }

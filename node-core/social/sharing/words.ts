@@ -1,6 +1,7 @@
-/** What an account redacts from every share: its own list of words, and perhaps all personal details. */
+/** What an account redacts from every share: its own list of words, perhaps all personal details, and which names are the user's own. */
 import { z } from 'zod'
 import { defineCollection, either } from '../../base/records/index.ts'
+import { MAX_NAME_ANSWERS, type NameAnswer, nameAnswer } from '../../contract/api/social/shares.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { SharingDeps } from './deps.ts'
 
@@ -33,3 +34,27 @@ export const hidesPersonal = async ({ context }: SharingDeps, account: Did): Pro
 
 export const setHidesPersonal = ({ context }: SharingDeps, account: Did, hides: boolean): Promise<void> =>
   context.records(account).update((batch) => batch.put(hidingPersonal, 'self', hides))
+
+/** The later answer about a name replaces the earlier one. When the list is full, the oldest “no” is forgotten first. */
+function withAnswers(older: readonly NameAnswer[], newer: readonly NameAnswer[]): NameAnswer[] {
+  const all = [...new Map([...older, ...newer].map((answer) => [answer.name.toLowerCase(), answer])).values()]
+  return all.sort((a, b) => Number(a.isOwn) - Number(b.isOwn)).slice(-MAX_NAME_ANSWERS)
+}
+
+const nameAnswers = defineCollection<NameAnswer[]>({
+  name: 'sharing.own-names',
+  source: 'none',
+  subject: 'account',
+  schema: z.array(nameAnswer),
+  merge: withAnswers,
+})
+
+export async function nameAnswersOf({ context }: SharingDeps, account: Did): Promise<NameAnswer[]> {
+  const { cached, get } = context.records(account)
+  return [...((await cached([nameAnswers], 'self', () => get(nameAnswers, 'self'))) ?? [])]
+}
+
+export const answerOwnName = ({ context }: SharingDeps, account: Did, answers: readonly NameAnswer[]): Promise<void> =>
+  context.records(account).update(async (batch) => {
+    batch.put(nameAnswers, 'self', withAnswers((await batch.get(nameAnswers, 'self')) ?? [], answers))
+  })

@@ -41,7 +41,7 @@ const personalKinds: Partial<Record<NonNullable<Redaction['personal']>, string>>
 }
 
 /** The uncertain finds that are sent. */
-function findLines({ uncertain }: SharePreview): string[] {
+function findLines({ uncertain, ownName }: SharePreview): string[] {
   const sent = uncertain.filter(({ applied }) => !applied)
   return [
     ...sent.map(({ id, text, personal }) => {
@@ -51,6 +51,7 @@ function findLines({ uncertain }: SharePreview): string[] {
       return `${found} will be sent (redact with --accept ${id})`
     }),
     ...(sent.some(({ personal }) => personal) ? ['Redact all of these personal details with --hide-personal.'] : []),
+    ...(ownName ? [`Is “${oneLine(ownName.text)}” your name? Answer with: vivim share words --me NAME, or --not-me NAME`] : []),
   ]
 }
 
@@ -107,7 +108,12 @@ const versionName = ({ number, title = 'a document' }: SharedVersion): string =>
   `Version ${number} of “${truncate(oneLine(title), 60)}”`
 
 /** What the share holds, or lacks, that its text does not show. */
-const resultWarnings = ({ versions = [], sources, gainsResults }: SharePreview): string[] => [
+const resultWarnings = ({ versions = [], sources, gainsResults, brokenCode }: SharePreview): string[] => [
+  ...(brokenCode
+    ? [
+        `${pluralize(brokenCode, 'page, diagram or piece of code', 'pages, diagrams or pieces of code')} may not work with these redactions.`,
+      ]
+    : []),
   ...versions.flatMap((one) =>
     one.shared && one.unsharedEdits ? `${versionName(one)} holds edits from turns that are not shared.` : [],
   ),

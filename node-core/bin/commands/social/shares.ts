@@ -378,6 +378,8 @@ export const shareCommands: readonly Command[] = [
     options: {
       add: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'adds a word or phrase' },
       remove: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'removes one' },
+      me: { type: 'string', multiple: true, value: 'NAME', takes: textUpTo(200), summary: 'says that a name is your own' },
+      'not-me': { type: 'string', multiple: true, value: 'NAME', takes: textUpTo(200), summary: 'says that it is not' },
       personal: {
         type: 'string',
         value: 'CHOICE',
@@ -386,18 +388,24 @@ export const shareCommands: readonly Command[] = [
       },
     },
     examples: [['share words --add Acme', 'redacts it from every new share']],
-    run: ({ values: { add, remove, personal }, context }) =>
+    run: ({ values: { add, remove, personal, me, 'not-me': others }, context }) =>
       printResult(
         context,
         async (node, signal) => {
           const current = await node.call('shares.get-words', {}, signal)
-          if (add.length + remove.length === 0 && !personal) return current
+          const names = [...me, ...others].map((name) => ({ name, isOwn: me.includes(name) }))
+          if (add.length + remove.length + names.length === 0 && !personal) return current
           const words = [...current.words, ...add].filter((word) => !remove.includes(word))
-          return node.call('shares.set-words', { words, hidePersonal: personal ? personal === 'hide' : undefined }, signal)
+          return node.call(
+            'shares.set-words',
+            { words, hidePersonal: personal ? personal === 'hide' : undefined, ...(names.length > 0 && { names }) },
+            signal,
+          )
         },
-        ({ words, hidePersonal }) => [
+        ({ words, hidePersonal, names = [] }) => [
           ...(words.length > 0 ? words.map(oneLine) : ['No words yet.']),
           ...(hidePersonal ? ['New shares hide all personal details.'] : []),
+          ...names.flatMap(({ name, isOwn }) => (isOwn ? `Your own name: ${oneLine(name)}` : [])),
         ],
       ),
   }),

@@ -203,9 +203,17 @@ export const shareInput = {
   digest: digest.optional(),
   guestReplies: z.boolean().optional().describe('Whether people with the link may reply. Default for a new link: true.'),
 }
+export const MAX_NAME_ANSWERS = 200
+export const nameAnswer = z.strictObject({ name: z.string().trim().min(1).max(200), isOwn: z.boolean() })
+export type NameAnswer = z.output<typeof nameAnswer>
 const redactedWords = z.strictObject({
   words: z.array(z.string().trim().min(1).max(200)).max(200),
   hidePersonal: z.boolean().optional().describe('True if new shares of library content hide all personal details by default.'),
+  names: z
+    .array(nameAnswer)
+    .max(MAX_NAME_ANSWERS)
+    .optional()
+    .describe('Answers to a preview’s `ownName`, which are added to the earlier ones. An own name is marked in every share.'),
 })
 
 export const shares = defineMethods({

@@ -1,4 +1,4 @@
-/** What a preview says about sources, the versions of documents, and the author's uploads. */
+/** What a preview says about sources, the versions of documents, code that redaction breaks, and the author's uploads. */
 import type { SharedVersion, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
@@ -7,6 +7,7 @@ import { Checkbox } from '../controls.tsx'
 import { toggled } from '../share-policy.tsx'
 import social from '../social.module.css'
 import css from './editing.module.css'
+import { OwnNameQuestion } from './own-name.tsx'
 import type { Review } from './use-review.ts'
 
 interface Props {
@@ -16,10 +17,12 @@ interface Props {
 
 export function ResultNotes({ review, preview }: Props) {
   const text = useText()
-  const { sources, versions = [], gainsResults } = preview
+  const { sources, versions = [], gainsResults, brokenCode } = preview
   return (
     <>
       {gainsResults && <Notice kind="warning">{text('redaction.results.gained')}</Notice>}
+      {brokenCode && <Notice kind="warning">{text('redaction.code.broken', { count: brokenCode })}</Notice>}
+      <OwnNameQuestion review={review} />
       <Uploads review={review} preview={preview} />
       {[...Map.groupBy(versions, ({ document }) => document)].map(([document, own]) => (
         <Versions key={document} review={review} versions={own} />

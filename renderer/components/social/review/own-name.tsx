@@ -1,0 +1,29 @@
+/** Asks whether a name beside an email address is the user's own. The node remembers the answer, and does not ask again. */
+import { shares } from '../../../../node-core/contract/api/social/shares.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { useWrite } from '../../../queries/api.ts'
+import { Button } from '../../button.tsx'
+import { ErrorNotice, Notice } from '../../notice.tsx'
+import css from './review.module.css'
+import type { Review } from './use-review.ts'
+
+export function OwnNameQuestion({ review }: { review: Review }) {
+  const text = useText()
+  const write = useWrite(shares['shares.set-words'])
+  // In a plain post, the user has only just chosen the words.
+  const asked = review.preview?.nameModel && review.preview.ownName
+  if (!asked || write.isSuccess) return null
+  const { id, text: name } = asked
+  const answer = (isOwn: boolean): void =>
+    write.mutate({ names: [{ name, isOwn }] }, { onSuccess: () => isOwn && review.set([id], true) })
+  return (
+    <Notice>
+      <div className={css.document}>
+        <p>{text('redaction.own-name', { name })}</p>
+        <Button onClick={() => answer(true)}>{text('redaction.own-name.yes')}</Button>
+        <Button onClick={() => answer(false)}>{text('redaction.own-name.no')}</Button>
+      </div>
+      {write.error && <ErrorNotice error={write.error} />}
+    </Notice>
+  )
+}
