@@ -4,12 +4,7 @@
  * If VIVIM_MODELS_DIR names a folder with the name model, previews with the model are measured too.
  */
 
-import { execFileSync } from 'node:child_process'
-import { mkdtempDisposableSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { pathToFileURL } from 'node:url'
 import { lintSource } from '@secretlint/core'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'
 import { findPhoneNumbersInText } from 'libphonenumber-js'
@@ -19,6 +14,7 @@ import { score, scoreChats } from '../kit/redaction/corpus.ts'
 import { median, printFigures, rounded } from './kit/figures.ts'
 import { measureNameModel } from './kit/name-model.ts'
 import { readOptions } from './kit/options.ts'
+import { releasedSource } from './kit/released-source.ts'
 
 const TARGET = 2
 /** The time for the whole text, in times that for a quarter of it. Linear is 4. */
@@ -69,14 +65,8 @@ async function libraries(content: string): Promise<void> {
 }
 
 async function loadRelease(): Promise<typeof redact> {
-  const root = join(import.meta.dirname, '../..')
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'vivim-redact-'))
-  execFileSync('git', ['archive', '--output', join(folder.path, 'source.tar'), '4f3a13ca', 'node-core', 'package.json'], {
-    cwd: root,
-  })
-  execFileSync('tar', ['-xf', 'source.tar'], { cwd: folder.path })
-  symlinkSync(join(root, 'node_modules'), join(folder.path, 'node_modules'), 'junction')
-  const release = await import(pathToFileURL(join(folder.path, 'node-core/features/sharing/content/redact.ts')).href)
+  using source = releasedSource('4f3a13ca')
+  const release = await source.load('node-core/features/sharing/content/redact.ts')
   // The first call loads the remaining modules, while the folder still exists.
   await release.redact([{ text: 'Hello' }], options)
   return release.redact

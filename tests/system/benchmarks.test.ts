@@ -46,6 +46,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'scope': { size: 60 },
   'search': { size: 10 * LIBRARY },
   'share-page': { size: 200, needs: ['chromium'] },
+  'share-redactions': { needs: ['release'] },
   'social': { size: 1 },
   'sync-initial': { size: 200 },
   'ui': { size: LIBRARY, needs: ['chromium'] },
