@@ -203,7 +203,7 @@ async function stillHiding(
   const rebuilt = await prepare(deps, call, { nameModel: given.nameModel }, old).catch(ignoreErrors('conflict', 'not-found'))
   if (!rebuilt || rebuilt.digest === old.digest) return given
   const stored = await open(call.account, { id, author: call.account }, old.package)
-  const revealed = revealedBetween(stored, { content: rebuilt.content, files: rebuilt.bodies })
+  const revealed = revealedBetween(stored, { content: rebuilt.content, files: rebuilt.bodies }, true)
   return revealed.length > 0 ? { ...given, redact: withRevealed({ ...old.source, ...definedFields(given) }, revealed) } : given
 }
 

@@ -10,8 +10,8 @@ interface Version {
   files: readonly Uint8Array[]
 }
 
-/** The texts that `before` hides and `after` shows. */
-export function revealedBetween(before: Version, after: Version): string[] {
+/** The texts that `before` hides and `after` shows. With `hasSameUnits`, both were made from the same selection. */
+export function revealedBetween(before: Version, after: Version, hasSameUnits = false): string[] {
   const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes)
   const inFiles = before.content.attachments.flatMap((file, at) => {
     const now = after.content.attachments[at]
@@ -19,7 +19,9 @@ export function revealedBetween(before: Version, after: Version): string[] {
     return [...inBody, ...revealedIn(file.name, now?.name), ...revealedIn(file.alt, now?.alt)]
   })
   return [
-    ...revealedBy(compareUnits(before.content.units, after.content.units)),
+    ...(hasSameUnits && before.content.units.length === after.content.units.length
+      ? before.content.units.flatMap(({ text }, at) => revealedIn(text, after.content.units[at]?.text))
+      : revealedBy(compareUnits(before.content.units, after.content.units))),
     ...(['title', 'comment', 'warning'] as const).flatMap((key) => revealedIn(before.content[key], after.content[key])),
     ...inFiles,
   ]

@@ -22,6 +22,7 @@ const isContinuedBy = (a: PostUnit, b: PostUnit | undefined): boolean =>
 export const STAND_IN = /\[redacted[^\]]*\]|[Rr]edacted(?:_[a-z]+){1,2}(?:_\d+)?/
 /** A longer text in the place of a stand-in counts as a rewrite. */
 const MAX_HIDDEN_LENGTH = 200
+const MAX_WORD_EDITS = 2000
 
 /** What `shown` has in place of the stand-ins of `hidden`. Undefined unless the two are otherwise the same. */
 function behindStandIns(hidden: PostUnit, shown: PostUnit | undefined): string[] | undefined {
@@ -40,20 +41,40 @@ function behindStandIns(hidden: PostUnit, shown: PostUnit | undefined): string[]
 
 const token = new RegExp(`${STAND_IN.source}|[\\p{L}\\p{N}]+|[^]`, 'gu')
 
+interface Change {
+  before: string
+  after: string
+}
+
+/** Where two texts differ. Words with only white space between them are one change. Undefined for texts that are far apart. */
+function changesBetween(before: string, after: string): Change[] | undefined {
+  const pieces = diffArrays(before.match(token) ?? [], after.match(token) ?? [], { maxEditLength: MAX_WORD_EDITS })
+  if (!pieces) return undefined
+  let change: Change = { before: '', after: '' }
+  const changes = [change]
+  for (const { added, removed, value } of pieces) {
+    const text = value.join('')
+    if (!added && !removed && text.trim()) {
+      change = { before: '', after: '' }
+      changes.push(change)
+      continue
+    }
+    if (!added) change.before += text
+    if (!removed) change.after += text
+  }
+  return changes
+}
+
+const inPlaceOfStandIns = (changes: readonly Change[] = []): string[] =>
+  changes.flatMap(({ before, after }) => (STAND_IN.test(before) && after.length <= MAX_HIDDEN_LENGTH ? after : []))
+
 /** Like `behindStandIns` for two texts, of which `shown` may also hide something that `hidden` shows. */
 function besideStandIns(hidden: string, shown: string): string[] | undefined {
-  const changes = diffArrays(hidden.match(token) ?? [], shown.match(token) ?? [], { maxEditLength: MAX_EDIT_LENGTH })
-  if (!changes) return undefined
-  const places = [{ before: '', after: '' }]
-  for (const { added, removed, value } of changes) {
-    const place = places.at(-1)
-    if (place && added) place.after += value.join('')
-    else if (place && removed) place.before += value.join('')
-    else places.push({ before: '', after: '' })
-  }
-  const differing = places.filter(({ before, after }) => before || after)
-  if (!differing.every(({ before, after }) => STAND_IN.test(before) || STAND_IN.test(after))) return undefined
-  return differing.flatMap(({ before, after }) => (STAND_IN.test(before) && after.length <= MAX_HIDDEN_LENGTH ? after : []))
+  const changes = changesBetween(hidden, shown)
+  const hasNoWords = (text: string): boolean => phrasesIn([text]).length === 0
+  const isByRedaction = ({ before, after }: Change): boolean =>
+    hasNoWords(after) || (STAND_IN.test(before) && (hasNoWords(before) || STAND_IN.test(after)))
+  return changes?.every(isByRedaction) ? inPlaceOfStandIns(changes) : undefined
 }
 
 const phrasesIn = (texts: readonly string[]): string[] =>
@@ -77,9 +98,9 @@ export function revealedBy({ added, removed }: Difference): string[] {
   return phrasesIn(removed.filter(({ text }) => STAND_IN.test(text)).flatMap(inUnit))
 }
 
-/** The same for two versions of one text. */
+/** The same for two texts that are known to have the same source. */
 export const revealedIn = (hidden = '', shown = ''): string[] =>
-  hidden !== shown && STAND_IN.test(hidden) ? phrasesIn(besideStandIns(hidden, shown) ?? []) : []
+  hidden !== shown && STAND_IN.test(hidden) ? phrasesIn(inPlaceOfStandIns(changesBetween(hidden, shown))) : []
 
 export function compareUnits(before: readonly PostUnit[], after: readonly PostUnit[]): Difference {
   const different = before.findIndex((unit, at) => !isSame(unit, after[at]))
