@@ -1,12 +1,11 @@
 /** Decodes escaped text into what a reader sees, and maps positions back. */
 import { decodeHTMLStrict } from 'entities/decode'
 import { attempt } from '../../../contract/attempt.ts'
-import type { Span } from './spans.ts'
 
 export interface Decoded {
   text: string
   /** The same span in the encoded text. It never splits an escape. */
-  source(span: Span): Span
+  source<One extends Range>(span: One): One
   /** The same position in the encoded text. */
   position(at: number): number
 }
