@@ -29,9 +29,9 @@ const ownerScopeUsers = [
   'dispatch/dispatch',
   'app/(sync|restore/merge)',
   'library/conversations/(snippets|reading/search-results)',
-  'library/projects/(locate|scopes)',
+  'library/projects/locate',
   'library/search/meaning/openings',
-  'social/(export/export|feed/save|feed/views|projects/links|sharing/other-branch|sharing/updates/following)',
+  'social/(feed/save|feed/views|projects/links|sharing/other-branch|sharing/unapplied|sharing/updates/following)',
 ]
 
 /** @param {string[]} folders */

@@ -95,6 +95,18 @@ export const features = socialFeatures
       })
     },
   })
+  .add('sources', {
+    async create(context, { library: { library, projects, handlers }, capture: { traceLinkCopies }, dispatch }) {
+      const { createSources } = await import('../social/sources/sources.ts')
+      return createSources(context, {
+        library,
+        groupsOf: projects.index.groups,
+        traceLinkCopies,
+        ownerCall: (account) => internalApi(dispatch(), account),
+        earlier: handlers,
+      })
+    },
+  })
   // After federation, whose bridge must be the first.
   .add('deltaChat', {
     hosted: ['delta-chat'],

@@ -5,6 +5,7 @@ import type { OpenAccount } from '../base/accounts.ts'
 import type { Problems } from '../base/problems/index.ts'
 import type { FindOutdatedShares } from '../contract/api/library/imports.ts'
 import { archiveOf } from '../library/export/archive.ts'
+import { forgetDeleted } from '../library/imports/forget-deleted.ts'
 import { importHandlers } from '../library/imports/handlers.ts'
 import { countItems, isImportUndone } from '../library/imports/intake/reads.ts'
 import { createImportJobs } from '../library/imports/jobs.ts'
@@ -42,7 +43,11 @@ export function createImports(
     | 'write'
     | 'writer'
   >,
-  { blobs, library, problems }: { blobs: Blobs; problems: Problems; library: Pick<LibraryFeature, 'countSeals' | 'projects'> },
+  {
+    blobs,
+    library,
+    problems,
+  }: { blobs: Blobs; problems: Problems; library: Pick<LibraryFeature, 'countSeals' | 'projects' | 'sweep'> },
 ) {
   const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, scheduler } =
     store
@@ -74,6 +79,8 @@ export function createImports(
       maintenance.imported(accountAt(account))
     },
   })
+  const { privateImports } = library.projects
+  library.sweep.add((account) => forgetDeleted({ reader, keysOf, write, privateImports }, accountOf(account)))
   const jobCounts = () => keyring.accounts.map((account) => jobs.counts(account))
   const maintenance = createMaintenance({
     reader,

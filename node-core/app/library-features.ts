@@ -88,7 +88,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       }
       const { handlers, close } = await createBackups(store, {
         clustered,
-        checkData: library.damage.beforeBackup,
+        checkData: (...given) => library.sweep.finish().then(() => library.damage.beforeBackup(...given)),
         blobs,
         problems,
         onChange,
@@ -171,12 +171,16 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(context, { library: { projects, handlers, damage }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
+    async create(
+      context,
+      { library: { projects, handlers, damage, sweep }, imports, sessions, scopes: { scopeOf }, dispatch, later },
+    ) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
         sessions,
+        sweep,
         scopeOf,
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,

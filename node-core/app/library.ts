@@ -2,6 +2,8 @@
 
 import { rotateKeys } from '../account/identity/rotate.ts'
 import type { AccountHost, OpenAccount } from '../base/accounts.ts'
+import type { ContextWith } from '../base/feature.ts'
+import { createSweep } from '../base/sources/index.ts'
 import type { search } from '../contract/api/library/search.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { type ConversationId, type Did, isBlobId } from '../contract/ids.ts'
@@ -10,6 +12,7 @@ import { changeStream } from '../library/conversations/changes.ts'
 import { facetLookup } from '../library/conversations/facets/facet-index.ts'
 import { blobHandlers } from '../library/conversations/files/handlers.ts'
 import { libraryHandlers } from '../library/conversations/handlers.ts'
+import { deletedAmong, lastDeletion } from '../library/conversations/index.ts'
 import { createLibrary, type Library } from '../library/conversations/reading/read.ts'
 import { type ScopedCall, scoped } from '../library/conversations/reading/scoped.ts'
 import { snippetHandlers } from '../library/conversations/snippets.ts'
@@ -54,7 +57,7 @@ export async function createLibraryFeature(
     | 'writer'
   >,
   blobs: Blobs,
-  context: ProjectsContext & ChecksContext & { host: AccountHost },
+  context: ProjectsContext & ChecksContext & ContextWith<'accounts'> & { host: AccountHost },
 ) {
   const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
   const readBlob = (owner: Did, id: string) =>
@@ -128,6 +131,10 @@ export async function createLibraryFeature(
     onPagesSound,
   })
   store.onDamage(damage.suspect)
+  const sweep = createSweep(context, {
+    deletedAmong: (account, ids) => deletedAmong(library, accountOf(account).id, ids),
+    lastDeletion: (account) => lastDeletion(reader, account),
+  })
   /** Closed accounts that may still have entries in the caches. */
   const closed = new Set<number>()
   let vectorChanges = 0
@@ -143,7 +150,8 @@ export async function createLibraryFeature(
     postEngine,
     projects,
     damage,
-    tasks: [damage, projects],
+    sweep,
+    tasks: [damage, projects, sweep],
     remake,
     countSeals,
     revision,

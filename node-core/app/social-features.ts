@@ -4,7 +4,7 @@ import { deletionsMigration } from '../base/records/tables.ts'
 import type { Did } from '../contract/ids.ts'
 import { postIndexMigration } from '../library/search/posts/tables.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
-import { reconcileMigration } from '../social/reconcile/tables.ts'
+import { reconcileMigration, restoredLinksMigration } from '../social/reconcile/tables.ts'
 import { postRowsMigration, postVectorsMigration, socialSearchMigration } from '../social/search/tables.ts'
 import { networkFeatures } from './network-features.ts'
 
@@ -33,7 +33,7 @@ export const socialFeatures = networkFeatures
   })
   .add('reconcile', {
     hosted: ['reconcile'],
-    tables: { 18: reconcileMigration },
+    tables: { 18: reconcileMigration, 28: restoredLinksMigration },
     async create(context, { delivery, membership, profiles }) {
       const { createReconcile } = await import('../social/reconcile/reconcile.ts')
 
@@ -149,12 +149,13 @@ export const socialFeatures = networkFeatures
     },
   })
   .add('postSources', {
-    async create({ records }) {
-      const { shareSources } = await import('../social/sharing/by-conversation.ts')
+    async create(context) {
+      const { copiesIn } = await import('../base/sources/index.ts')
+      const { shares } = await import('../social/sharing/store.ts')
       const { savedCopies } = await import('../social/feed/save.ts')
       return {
-        sharesOf: async (account: Did) => [...(await shareSources(records(account))).values()],
-        savedCopiesOf: (account: Did) => savedCopies(records(account)),
+        sharesOf: (account: Did) => copiesIn(context, account, shares),
+        savedCopiesOf: (account: Did) => savedCopies(context.records(account)),
       }
     },
   })

@@ -1,4 +1,5 @@
 import type { Did } from '../contract/ids.ts'
+import type { Scope } from '../contract/scope.ts'
 
 export interface ArchiveEntry {
   path: string
@@ -12,4 +13,4 @@ export interface ArchiveEntry {
 }
 
 /** Yields a feature's files for an export. */
-export type Exporter = (account: Did, now: number, signal: AbortSignal) => AsyncIterable<ArchiveEntry>
+export type Exporter = (call: { account: Did; scope: Scope }, now: number, signal: AbortSignal) => AsyncIterable<ArchiveEntry>

@@ -190,18 +190,20 @@ export const eventTypes = {
     edits: z.object({ original: z.string().min(1).max(MAX_EDITABLE_LENGTH) }).optional(),
     created: millis.optional(),
     updated: millis.optional(),
+    /** The standalone note was written on a conversation that another device deleted. From then on, tokens cannot read it. */
+    fromDeleted: z.boolean().optional(),
   }),
   'library.note-deleted': z.object({ note: entity, chunks: z.array(digest) }),
   /** Lists note chunks to erase because the same device's preceding `library.note-written` supersedes them. */
   'library.note-compacted': z.object({ note: entity, chunks: z.array(digest) }),
-  /** An import started or resumed. */
+  /** An import started or resumed. `name` is empty since 0.9.0. */
   'imports.started': z.object({ import: entity, name: z.string(), format: z.string().nullable() }),
   /**
    * Parts of earlier imports (`[event digest, part]`) that this import also contained. They survive an undo of the earlier
    * import.
    */
   'imports.vouched': z.object({ import: entity, parts: z.array(z.tuple([digest, z.int().min(0)])) }),
-  /** An import ended; `report` is the contract's `ImportReport`. */
+  /** An import ended; `report` is the contract's `ImportReport`, since 0.9.0 without names and findings. */
   'imports.completed': z.object({ import: entity, report: importReport }),
   'imports.undone': z.object({ import: entity }),
   /** Lists the chunks of an undone import to erase. */

@@ -98,6 +98,16 @@ const kinds = {
     action: 'Confirm or change that with “vivim tunnel level LEVEL”: devices, links or profile.',
     screen: '/settings/network',
   },
+  'links-restored': {
+    text: 'The backup brought back the link to “{subject}”. You may have revoked it since.',
+    action: 'Run “vivim share restored”, and revoke the links that must stay closed.',
+    screen: '/shares',
+  },
+  'share-held': {
+    text: 'Two computers changed your share “{subject}”, and what one of them hid could not be applied yet. Nothing of it is sent.',
+    action: 'Let both computers sync, or revoke the share and share the conversation again.',
+    screen: '/shares',
+  },
   'share-other-branch': {
     text: 'A document in your share “{subject}” holds text from another branch of the chat.',
     action:
@@ -107,6 +117,11 @@ const kinds = {
   'sessions-closed': {
     text: 'Some sessions may belong to a private project, so assistants cannot read them.',
     action: 'Run “vivim project questions”.',
+    screen: '/import',
+  },
+  'copies-closed': {
+    text: 'A conversation that you deleted has a copy, which assistants cannot read until you decide.',
+    action: 'Run “vivim project questions”, or delete the copy.',
     screen: '/import',
   },
   'download-closed': {

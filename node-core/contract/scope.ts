@@ -12,6 +12,9 @@ export interface Limits {
   readonly projects?: readonly string[]
 }
 
+/** The conversations that a copy's text comes from. Undefined if they are not known. */
+export type Sources = readonly string[] | undefined
+
 /** A scope at one moment. */
 export interface Visible {
   /**
@@ -19,8 +22,13 @@ export interface Visible {
    * that arrives later has no byte, so it is closed. Undefined for the owner.
    */
   readonly open: Uint8Array | undefined
-  /** Whether nothing is closed. */
+  /** Whether no conversation is private or outside the limits. Copies of deleted ones may still be closed. */
   readonly isWhole: boolean
+  /**
+   * The one check for copied text: whether each copy may be read. It is closed if one of its sources is closed, deleted or unknown.
+   * Absent if every copy is open.
+   */
+  readonly openCopies?: ((copies: readonly Sources[]) => Promise<boolean[]>) | undefined
   /** The user's posts of closed conversations, and the posts whose saved copy is private. */
   closedPosts(): Promise<ReadonlySet<string>>
 }
@@ -30,6 +38,15 @@ export type Scope = () => Promise<Visible>
 export type ScopeOf = (account: Did, limits: Limits) => Scope
 
 export const isOpen = ({ open }: Pick<Visible, 'open'>, local: number): boolean => open === undefined || open[local] === 1
+
+export async function closedAmong<T>(
+  { openCopies }: Pick<Visible, 'openCopies'>,
+  copies: readonly T[],
+  sourcesOf: (copy: T) => Sources,
+): Promise<T[]> {
+  const isOpen = await openCopies?.(copies.map(sourcesOf))
+  return isOpen ? copies.filter((_, at) => !isOpen[at]) : []
+}
 
 export const closedPosts = async (scope: Scope): Promise<ReadonlySet<string>> => await (await scope()).closedPosts()
 

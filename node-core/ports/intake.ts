@@ -17,6 +17,7 @@ export interface PersonalRecord {
     unit?: number
     text: string
     edits?: { original: string }
+    fromDeleted?: boolean
     created?: number
     updated?: number
   }[]
@@ -85,6 +86,7 @@ export interface Intake {
   findPrompted(source: Source, time: number, folder: string | undefined): Promise<string | undefined>
   /** Whether a stored part of the conversation is damaged. */
   needsRepair(source: Source, key: string): Promise<boolean>
+  isDeleted(source: Source, key: string): Promise<boolean>
   /** Keeps this import from restoring the conversation, even if it is deleted meanwhile. Returns whether it is deleted now. */
   keepDeleted(source: Source, key: string): Promise<boolean>
   /** Resolves when everything queued is durable. */

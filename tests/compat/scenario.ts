@@ -116,6 +116,7 @@ export function constructedSamples(
     'catch-up.get-page': { body: bytes(200), reply: bytes(200) },
     'catch-up.page': { body: bytes(200) },
     'catch-up.summary': { body: bytes(200) },
+    'chats.delete': { body: { chat, message: chat } },
     'chats.first': { body: { ...header, roster: sent('chats.roster'), sealed } },
     'chats.get-roster': { body: { chat }, reply: bytes(200) },
     'chats.phone': { body: { key: 'key', text: 'To a phone', files: [], replyTo: 'other' } },

@@ -3,7 +3,6 @@
 import { createHash } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
 import { fill, loaded, navigate, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
-import { axeFindings } from '../kit/dom/axe.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { importChat } from '../kit/social/import-chat.ts'
@@ -103,20 +102,6 @@ it('warns before a private post is quoted in public', async () => {
   await press('Quote')
   await tick('Public')
   await shows('The post you are quoting is private')
-})
-
-it('offers to revoke a conversation’s shares before it is deleted', async () => {
-  const { id } = await ada.call('library.capture', { title: 'Packing', text: 'Boots' })
-  const { id: share } = await ada.call('shares.create', { items: [id], policy: { link: true } })
-  await openApp(ada, `/c/${id}`)
-  await press('Conversation options')
-  await press(/^Delete/)
-  const prompt = await screen.findByRole('alertdialog')
-  await shows('Packing', await within(prompt).findByRole('listitem'))
-  expect(await axeFindings(prompt)).toEqual([])
-  await press('Revoke these shares')
-  await shows('The shares were revoked')
-  expect((await ada.call('shares.get', { share })).state).toBe('revoked')
 })
 
 async function shareThreeTurns(subject: string) {

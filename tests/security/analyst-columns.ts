@@ -25,7 +25,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   handle_claim: { account: 'number', name: 'once', claimed: 'number' },
   api_token: { account: 'number', id: 'once', hash: 'once', used: 'number', sealed: 'sealed' },
   ledger: { account: 'number', scope: 'random', name: 'once', expires: 'number', head: 'sealed', proof: 'sealed' },
-  restored: { account: 'number', backup: 'number', started: 'number', sealed: 'sealed' },
+  restored: { account: 'number', backup: 'number', started: 'number', sealed: 'sealed', links: 'number' },
   delivery_queue: {
     account: 'number',
     message: 'random',

@@ -102,6 +102,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'imports.report': ({ import: one }) => [{ import: one }],
   'imports.cancel': ({ import: one }) => [{ import: one }],
   'imports.resume': ({ import: one }) => [{ import: one }],
+  'imports.restore-deleted': ({ import: one }) => [{ import: one }],
   'imports.undo': ({ import: one }) => [{ import: one }],
   'imports.events': ({ import: one }) => [{ import: one }],
   'imports.list': ({ cursor }) => [{ cursor }],

@@ -309,7 +309,7 @@ describe('a recorded copy', () => {
     expect(await readable()).toEqual(['open'])
     expect(await ada.call('conversations.get', { conversation })).toMatchObject({ privateBy: 'original' })
     await ada.call('conversations.delete', { conversation: original })
-    expect([await readable(), await questions()]).toMatchObject([['open'], [{ reason: 'original' }]])
+    expect([await readable(), await questions()]).toMatchObject([['open'], [{ reason: 'deleted' }]])
   })
 
   it('is hidden with a question if Codex copied some session of a folder that has a private one', async () => {

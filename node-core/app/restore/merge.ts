@@ -31,6 +31,7 @@ import { mergedDeletions } from '../../library/imports/merged-deletions.ts'
 import { carryOverPrivate } from '../../library/projects/carry-over.ts'
 import type { Groups } from '../../library/projects/index.ts'
 import { readEvents } from '../../log/read.ts'
+import { shares } from '../../social/sharing/index.ts'
 
 /** What merging needs of each of the two nodes. */
 export interface MergeSide {
@@ -49,6 +50,18 @@ async function deletedId({ context, account }: MergeSide, { version }: StoredRow
   return attempt(() => eventTypes['library.conversation-deleted'].parse(event?.parts[0]?.value()).conversation)
 }
 
+/** A backup of the same account lacks the revocations since. Friends return those of their shares, but nobody does for a link. */
+async function repeatRevocations(from: MergeSide, into: MergeSide): Promise<void> {
+  const { did } = from.account
+  for (const { key: share, value: later } of await from.context.records(did).all(shares)) {
+    const restored = await into.context.records(did).get(shares, share)
+    if (!restored?.snapshot) continue
+    if (!later.snapshot) await into.call('shares.revoke', { share })
+    else if (restored.policy.link && (!later.policy.link || later.linkKey !== restored.linkKey))
+      await into.call('shares.edit', { share, policy: { link: false } })
+  }
+}
+
 /** Resolves once the import is queued, which outlives the node. */
 export async function mergeLibraries(from: MergeSide, into: MergeSide): Promise<void> {
   const { account, library, context } = from
@@ -57,6 +70,7 @@ export async function mergeLibraries(from: MergeSide, into: MergeSide): Promise<
   const { open } = (await from.scopeOf(account.did, {})().catch(ignoreErrors())) ?? {}
   const ownRow = (id: Uint8Array) =>
     findRow(into.context.reader, into.account.id, conversationHash(into.context.keysOf(into.account.id), id))
+  if (account.did === into.account.did) await repeatRevocations(from, into)
   const chosen: number[] = []
   const closed = new Map<number, string>()
   const removed: string[] = []

@@ -30,6 +30,8 @@ export interface RestoreDeps extends RecoverDeps {
   phrase: string
   onProgress?: BackupProgress
   signal?: AbortSignal
+  /** The links in the backup stay closed until the user has checked them. Otherwise they are only listed as a problem. */
+  closesLinks?: boolean
 }
 export interface Restored {
   /** The account matching the phrase. This node is now a new device of it. */
@@ -67,7 +69,7 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
     await ensureFree(dataDirectory, backup.spaceNeeded)
     await backup.unpack(stage)
     const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) =>
-      resetMachineState(storage, parts.random, backup.created),
+      resetMachineState(storage, parts.random, backup.created, parts.closesLinks),
     )
     await moveIntoPlace(stage, dataDirectory)
     const { accounts, created, isAccountBackup } = backup
@@ -120,9 +122,14 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 }
 
 /** Resets state that must not survive a restore: sync cursors, sessions, watched folders and the computer's problems. */
-export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
+export async function resetMachineState(
+  storage: Transactor,
+  random: RandomBytes,
+  created: number,
+  closesLinks = false,
+): Promise<void> {
   await storage.transaction(async (tx) => {
-    for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
+    for (const { sql, parameters } of markRestoredQueries(created, closesLinks)) await tx.run(sql, parameters)
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)

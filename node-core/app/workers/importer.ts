@@ -120,9 +120,10 @@ async function run(data: ImporterData): Promise<RunReport> {
       isWatched: 'within' in data.input && data.input.within !== undefined,
       isRepair: 'repair' in data.input,
       onlyDamaged: 'repair' in data.input && data.input.repair === 'damage',
-      isAutomatic: 'automatic' in data.input,
-      wasDeletedBeforeMerge:
-        'automatic' in data.input ? await readMergedDeletions({ reader, account: account.id, keys: () => keys }) : undefined,
+      keepsDeleted: data.input.keepDeleted,
+      wasDeletedBeforeMerge: data.input.keepDeleted
+        ? await readMergedDeletions({ reader, account: account.id, keys: () => keys })
+        : undefined,
       intake,
       records: sessionRecords({ account: account.id, reader, keys, write, version }),
       store: files.store,

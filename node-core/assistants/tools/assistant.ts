@@ -5,6 +5,7 @@ import { LRUCache } from 'lru-cache'
 import type { Tokens } from '../../account/tokens/index.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { Sweep } from '../../base/sources/index.ts'
 import type { conversations } from '../../contract/api/library/conversations.ts'
 import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
@@ -35,6 +36,7 @@ import { createTranscriptCache } from './transcript.ts'
 import type { ConnectorSaves } from './writing-tools.ts'
 
 interface AssistantDeps {
+  sweep: Pick<Sweep, 'addCache'>
   tokens: Pick<Tokens, 'verify'>
   connectors: Pick<Connectors, 'challengeAt'>
   sessions: SessionReads
@@ -87,16 +89,23 @@ export function createAssistant(
     isDamaged,
     isIncomplete,
     apiOf,
+    sweep,
   }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
-    source: 'none',
+    // A query often repeats words of the conversations that it found.
+    source: {
+      conversations: ({ read = [] }) => read,
+      withoutText: (entry) => (entry.subject ? { ...entry, subject: '' } : entry),
+    },
     subject: 'none',
     time: ({ time }) => time,
     groups: ({ read = [] }) => read,
     limits: () => ({ items: 5000, bytes: 4 << 20 }),
   })
+
+  sweep.addCache(activity, ({ id }) => id)
 
   const transcripts = createTranscriptCache()
   const briefItems = new LRUCache<string, ToolResult>(entryLimit(500))
@@ -124,7 +133,8 @@ export function createAssistant(
 
   const unansweredNote: Assistant['unansweredNote'] = async (account, { reads }) => {
     const { id } = context.accountOf(account)
-    const questions = await shownQuestions(context.reader, id, await groupsOf(id))
+    // An assistant need not know that the user has deleted something.
+    const questions = (await shownQuestions(context.reader, id, await groupsOf(id))).filter(({ reason }) => reason !== 'deleted')
     if (questions.some(({ reason }) => reason !== 'download')) return SESSIONS_CLOSED
     return questions.length > 0 && reads !== 'sessions' ? DOWNLOAD_CLOSED : undefined
   }

@@ -13,7 +13,7 @@ import { decodeStored, encodeStored } from '../../util/stored-value.ts'
 import { erasingTime } from '../clock-check.ts'
 import type { ContextWith } from '../feature.ts'
 import { type ListedPage, openPage } from '../records/index.ts'
-import type { SourceRule } from '../sources/rule.ts'
+import type { SourceRule } from '../source-rule.ts'
 import { needsValue, type SubjectRule, subjectsOf } from '../subjects.ts'
 
 interface Limits {

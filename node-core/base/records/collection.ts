@@ -5,7 +5,7 @@
 import type { z } from 'zod'
 import type { BlobId } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
-import type { SourceRule } from '../sources/rule.ts'
+import type { SourceRule } from '../source-rule.ts'
 import type { SubjectRule } from '../subjects.ts'
 import type { MergeRule } from './merge.ts'
 

@@ -1,9 +1,13 @@
 /** Lists the records of a collection that copy a conversation. Each stored version is decrypted only once. */
 import { setImmediate } from 'node:timers/promises'
+import type { Did } from '../../contract/ids.ts'
+import { closedAmong, type Scope, type Sources } from '../../contract/scope.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Collection, Records } from '../records/index.ts'
-import type { Sources } from './rule.ts'
 
-export interface RecordCopy {
+type Context = ContextWith<'records'>
+
+interface RecordCopy {
   key: string
   /** Differs for every stored value. */
   version: string
@@ -16,7 +20,7 @@ const RECORDS_PER_STEP = 100
 /** By collection and version. Null for a record that copies nothing. */
 const known = new WeakMap<Records, Map<string, Map<string, RecordCopy | null>>>()
 
-async function read<T>(records: Records, collection: Collection<T>): Promise<RecordCopy[]> {
+async function read<T>(records: Records, account: Did, collection: Collection<T>): Promise<RecordCopy[]> {
   const { name, source } = collection
   if (typeof source === 'string') return []
   const before = known.get(records)?.get(name)
@@ -25,7 +29,7 @@ async function read<T>(records: Records, collection: Collection<T>): Promise<Rec
     const { rows, more } = await records.scan(collection, { cursor, limit: RECORDS_PER_STEP })
     for (const { version, open } of rows) {
       const entry = before?.has(version) ? undefined : open()
-      const sources = entry ? source.conversations(entry.value) : []
+      const sources = entry ? source.conversations(entry.value, account) : []
       const isErasable = !!entry && (source.withoutText?.(entry.value) ?? entry.value) !== entry.value
       const copy = entry && sources?.length !== 0 ? { key: entry.key, version, sources, isErasable } : before?.get(version)
       index.set(version, copy ?? null)
@@ -38,15 +42,28 @@ async function read<T>(records: Records, collection: Collection<T>): Promise<Rec
 }
 
 /** In the collection's order. The same array until the collection changes. */
-export const copiesIn = <T>(records: Records, collection: Collection<T>): Promise<readonly RecordCopy[]> =>
-  records.cached([collection], 'copies', () => read(records, collection))
+export const copiesIn = <T>({ records }: Context, account: Did, collection: Collection<T>): Promise<readonly RecordCopy[]> =>
+  records(account).cached([collection], 'copies', () => read(records(account), account, collection))
 
 /** The keys of the records that copy one of `conversations`. */
 export async function copiesOf<T>(
-  records: Records,
+  context: Context,
+  account: Did,
   collection: Collection<T>,
   conversations: readonly string[],
 ): Promise<string[]> {
   const wanted = new Set(conversations)
-  return (await copiesIn(records, collection)).flatMap(({ key, sources }) => (sources?.some((id) => wanted.has(id)) ? key : []))
+  const copies = await copiesIn(context, account, collection)
+  return copies.flatMap(({ key, sources }) => (sources?.some((id) => wanted.has(id)) ? key : []))
+}
+
+/** The keys of the records that are outside a caller's scope. */
+export async function closedCopies<T>(
+  context: Context,
+  { account, scope }: { account: Did; scope: Scope },
+  collection: Collection<T>,
+): Promise<Set<string>> {
+  const visible = await scope()
+  const copies = visible.openCopies ? await copiesIn(context, account, collection) : []
+  return new Set((await closedAmong(visible, copies, ({ sources }) => sources)).map(({ key }) => key))
 }

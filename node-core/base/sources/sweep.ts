@@ -2,16 +2,17 @@
  * Erases the text that was copied from deleted conversations. A sweep compares what is stored with what is deleted, and keeps no
  * state. So the next one finishes a sweep that was interrupted, and handles copies that another computer made meanwhile.
  */
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { withAllowance } from '../allowance.ts'
 import type { Cache } from '../cache/index.ts'
 import type { ContextWith, FeatureHooks } from '../feature.ts'
 import { type Collection, changes, declaredCollections } from '../records/index.ts'
+import { type ErasingRule, isErasing } from '../source-rule.ts'
 import { copiesIn } from './record-copies.ts'
-import { type ErasingRule, isErasing } from './rule.ts'
 
 /** Those of `conversations` that are deleted. */
-export type DeletedAmong = (account: Did, conversations: readonly string[]) => Promise<ReadonlySet<string>>
+type DeletedAmong = (account: Did, conversations: readonly string[]) => Promise<ReadonlySet<string>>
 type Eraser = (account: Did) => Promise<void>
 
 export interface Sweep extends FeatureHooks {
@@ -32,6 +33,9 @@ interface SweepDeps {
 const DELAY_MS = 2000
 const VALUES_PER_STEP = 200
 
+/** The commit that ends a pause starts another sweep. A computer that may not write records leaves them to the others. */
+const unlessPostponed = ignoreErrors('unavailable', 'forbidden', 'event-revoked')
+
 export function createSweep(
   context: ContextWith<'accounts' | 'onCommit' | 'records' | 'scheduler'>,
   { deletedAmong, lastDeletion }: SweepDeps,
@@ -40,11 +44,12 @@ export function createSweep(
   const erasers: Eraser[] = []
   /** By account: the deletion after which `erasers` last ran. */
   const swept = new Map<Did, number>()
+  let isStarted = false
   const collections = () => declaredCollections.filter(({ source }) => isErasing(source))
 
   async function sweepRecords<T>(account: Did, collection: Collection<T>, rule: ErasingRule<T>): Promise<void> {
     const records = context.records(account)
-    const copies = (await copiesIn(records, collection)).filter(({ isErasable }) => isErasable)
+    const copies = (await copiesIn(context, account, collection)).filter(({ isErasable }) => isErasable)
     const deleted = await deletedAmong(
       account,
       copies.flatMap(({ sources = [] }) => sources),
@@ -65,10 +70,10 @@ export function createSweep(
       const erasable = items.filter((value) => rule.withoutText(value) !== value)
       const deleted = await deletedAmong(
         account,
-        erasable.flatMap((value) => rule.conversations(value) ?? []),
+        erasable.flatMap((value) => rule.conversations(value, account) ?? []),
       )
       for (const value of erasable)
-        if (rule.conversations(value)?.some((id) => deleted.has(id)))
+        if (rule.conversations(value, account)?.some((id) => deleted.has(id)))
           await cache.put(account, keyOf(value), rule.withoutText(value))
       cursor = next
     }
@@ -83,7 +88,11 @@ export function createSweep(
       if (isErasing(collection.source)) await sweepRecords(did, collection, collection.source)
   }
   const wake = (account: { id: number; did: Did }): void =>
-    tasks.soon(account.did, DELAY_MS, () => withAllowance('protective', () => sweep(account)))
+    tasks.soon(account.did, DELAY_MS, () => withAllowance('protective', () => sweep(account)).catch(unlessPostponed))
+  function start(): void {
+    isStarted = true
+    for (const account of context.accounts()) wake(account)
+  }
 
   context.onCommit((id, contentOnly, records) => {
     const account = !contentOnly && changes(records, collections()) && context.accounts().find((open) => open.id === id)
@@ -97,11 +106,14 @@ export function createSweep(
       if (isErasing(source)) erasers.push((account) => sweepCache(account, cache, source, keyOf))
     },
     finish: tasks.idle,
-    openAccount: wake,
+    start,
+    startOffline: start,
+    openAccount: (account) => void (isStarted && wake(account)),
     closeAccount({ did }) {
       tasks.cancel(did)
       swept.delete(did)
     },
-    stop: tasks.stop,
+    // A command that deletes without a running node ends before the delay is over.
+    stop: () => tasks.idle().then(tasks.stop),
   }
 }

@@ -92,6 +92,10 @@ export const accounts = defineMethods({
         messages: count,
         bytes,
         incomplete: z.literal(true).optional().describe('Some content is still only on another computer.'),
+        changesWaiting: z
+          .literal(true)
+          .optional()
+          .describe('A revoked device’s changes wait for your decision, so its Private marks and restrictions may be missing.'),
       }),
       imports: z.object({ running: count, waiting: count }),
       integrity: z.object({

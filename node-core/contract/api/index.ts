@@ -17,6 +17,7 @@ import { brief } from './library/brief.ts'
 import { capture, extensionPairing } from './library/capture.ts'
 import { conversations } from './library/conversations.ts'
 import { copies } from './library/copies.ts'
+import { deleting } from './library/deleting.ts'
 import { chosenExports } from './library/exports.ts'
 import { imports } from './library/imports.ts'
 import { liveNotes } from './library/live-notes.ts'
@@ -56,6 +57,7 @@ import { push } from './social/push.ts'
 import { reconcile } from './social/reconcile.ts'
 import { related } from './social/related.ts'
 import { reports } from './social/reports.ts'
+import { restoredLinks } from './social/restored-links.ts'
 import { shareInvites } from './social/share-invites.ts'
 import { shareUpdates } from './social/share-updates.ts'
 import { shares } from './social/shares.ts'
@@ -88,6 +90,7 @@ export const api = {
   ...connection,
   ...conversations,
   ...copies,
+  ...deleting,
   ...projects,
   ...sessions,
   ...snippets,
@@ -125,6 +128,7 @@ export const api = {
   ...feed,
   ...team,
   ...drafts,
+  ...restoredLinks,
   ...models,
   ...activities,
   ...circles,

@@ -143,6 +143,8 @@ export const exportedPersonal = z.object({
   tags: z.array(z.object({ message: text.exactOptional(), unit, tag: text.min(1).max(100) })),
   notes: z.array(
     z.object({
+      /** It outlived its conversation, and is closed to tokens. */
+      fromDeleted: z.boolean().exactOptional(),
       id: text.regex(noteId),
       message: text.exactOptional(),
       unit,

@@ -9,7 +9,7 @@ import { type ConversationId, type Did, type ImportId, toBase32 } from '../../co
 import { answerIn } from '../../contract/library/speakers.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { ImportJobs } from '../imports/index.ts'
-import { createLinkCopies, type OwnerCall } from './link-copies.ts'
+import { createLinkCopies, type LinkCopies, type OwnerCall } from './link-copies.ts'
 import { createRefusedLinks } from './refused-links.ts'
 import { fetchShare, linkIn, parseLink } from './share-links.ts'
 import { createSources } from './sources.ts'
@@ -50,7 +50,7 @@ async function* wrapped(bytes: Bytes, time: number, isAutomatic: boolean): Async
 export function createCapture(
   context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'problems' | 'records' | 'scheduler' | 'storage'>,
   { jobs, web, ownerCall, stoppedFolders }: CaptureDeps,
-): Feature<typeof capture> {
+): Feature<typeof capture> & { traceLinkCopies: LinkCopies['traceAll'] } {
   const sources = createSources(context)
   const refused = createRefusedLinks(context)
   const copies = createLinkCopies(context, ownerCall)
@@ -66,7 +66,9 @@ export function createCapture(
       await refused.saved(account, site, saved.key)
       await copies.add(account, saved.id, site)
     }
-    await copies.archiveAfter(account, run)
+    await copies.matchAfter(account, run)
+    // VIVIM's own export holds a link's copy without the record of its original.
+    if (format?.split(', ').includes('vivim')) await copies.traceAll(account)
   }
   jobs.onDone(({ did }, { id, format }) => {
     const run = toBase32(id) as ImportId
@@ -129,6 +131,7 @@ export function createCapture(
 
   return {
     stop: () => web.close(),
+    traceLinkCopies: copies.traceAll,
     handlers: {
       'extension.info': async () => ({ desktop: context.config.deviceKind === 'desktop' }),
       'extension.check': async () => ({}),

@@ -1,7 +1,10 @@
 /** The library feature's interface for other features. */
+
+export { deletedAmong, hasDeleted, lastDeletion, statesOf } from './deletion/deleted.ts'
 export { digestParts } from './deletion/deletion.ts'
 export { erasableImports } from './deletion/erasable.ts'
 export { leftoverTombstones } from './deletion/leftover.ts'
+export { keptNotesHolder, markEarlierKeptNotes } from './deletion/unseen-notes.ts'
 export type { Grouping, Membership } from './facets/grouping.ts'
 export { type TagRow, taggingOf, taggingsIn, taggingsNamed, tagsOf, tagsOfMany } from './facets/tag-reads.ts'
 export { foldedTag, taggingName } from './facets/taggings.ts'

@@ -90,7 +90,7 @@ export function exportHandlers({
         mediaType: 'application/zip',
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
-          const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(account.did, now, signal))) : []
+          const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(call, now, signal))) : []
           return archiveOf(
             exportFiles({ library, blobs, account, chosen, withNotes, isPartial, now, others, privacy, ...damage }),
             signal,
@@ -102,7 +102,7 @@ export function exportHandlers({
   return handlers
 }
 
-/** Other features export without a scope, so their files are only for a caller to whom nothing is closed. */
+/** The other features' files are only for a caller to whom no conversation is closed. */
 async function* whileWhole<Entry>({ scope }: ScopedAccount, entries: AsyncIterable<Entry>): AsyncGenerator<Entry> {
   for await (const entry of entries) {
     if (!(await scope()).isWhole) return

@@ -1,14 +1,16 @@
 /** Reads conversations for export in small batches, skipping corrupt data. */
+
 import { recordReader } from '../../base/records/index.ts'
 import type { Conversation, Message } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import { splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { ExportedPersonal } from '../../contract/library/export.ts'
+import { isOpen } from '../../contract/scope.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { splitPartId, starred as starredPassages } from '../bookmarks/index.ts'
 import type { AccountRef, ConversationTree, Library, TreeEntry } from '../conversations/index.ts'
-import { loadStamps, openNote, taggingsIn, textIn } from '../conversations/index.ts'
+import { keptNotesHolder, loadStamps, openNote, type ScopedAccount, taggingsIn, textIn } from '../conversations/index.ts'
 
 type Target = Pick<EventTarget, 'message' | 'unit'>
 
@@ -179,8 +181,11 @@ async function starsOf(
 }
 
 /** Notes not attached to a conversation. */
-export const standaloneNotes = async (library: Library, account: AccountRef): Promise<ExportedPersonal['notes']> =>
-  (await notesOf(library, account, 0)).map(({ note }) => note)
+export async function standaloneNotes(library: Library, account: ScopedAccount): Promise<ExportedPersonal['notes']> {
+  const visible = await account.scope()
+  const holders = [0, ...(await keptNotesHolder(library, account.id))].filter((local) => isOpen(visible, local))
+  return (await Promise.all(holders.map((local) => notesOf(library, account, local)))).flat().map(({ note }) => note)
+}
 
 interface NoteRow {
   name: Uint8Array
@@ -200,8 +205,18 @@ async function notesOf(
     [account.id, local],
   )
   const notes = rows.map(({ name, created, updated, sealed }) => {
-    const { id, target, update, edits } = openNote(account.id, library.keysOf(account.id), name, sealed)
-    return { target, note: { id: toBase32(id), text: textIn(update), created, updated, ...(edits && { edits }) } }
+    const { id, target, update, edits, fromDeleted } = openNote(account.id, library.keysOf(account.id), name, sealed)
+    return {
+      target,
+      note: {
+        id: toBase32(id),
+        text: textIn(update),
+        created,
+        updated,
+        ...(edits && { edits }),
+        ...(fromDeleted && { fromDeleted }),
+      },
+    }
   })
   return notes.sort(({ note: a }, { note: b }) => a.created - b.created || order(a.id, b.id))
 }

@@ -1,4 +1,4 @@
-/** Builds an import's final report and trims it to fit in an event. */
+/** Builds an import's final report and the form that its event holds. */
 import type { ImportReport } from '../../contract/api/library/imports.ts'
 import { type ImportId, toBase32 } from '../../contract/ids.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
@@ -6,9 +6,6 @@ import type { IntakeCounts } from '../../ports/intake.ts'
 import { findingOf } from './findings.ts'
 import type { ImportRecord } from './records.ts'
 import type { RunReport } from './run.ts'
-
-/** Maximum report size in an event, in bytes. A log chunk holds 256 KiB. */
-const EVENT_BYTES = 128 * 1024
 
 const emptyRunReport: RunReport = {
   conversations: { imported: 0, updated: 0, unchanged: 0, unreadable: [], unreadableTotal: 0 },
@@ -71,12 +68,7 @@ function partialReport(record: ImportRecord, { conversations, added, documents }
   }
 }
 
-/** Truncates the list of unreadable entries until the report fits in an event. The total stays accurate. */
-export function reportForEvent(report: ImportReport): Record<string, unknown> {
-  let { unreadable } = report.conversations
-  for (;;) {
-    const kept = { ...report, conversations: { ...report.conversations, unreadable } }
-    if (unreadable.length === 0 || Buffer.byteLength(JSON.stringify(kept)) <= EVENT_BYTES) return kept
-    unreadable = unreadable.slice(0, unreadable.length >> 1)
-  }
+/** The report's counts. Its event cannot be erased, so it holds no names. */
+export function reportForEvent({ holder: _, error: __, ...report }: ImportReport): Record<string, unknown> {
+  return { ...report, name: '', warnings: [], conversations: { ...report.conversations, unreadable: [] } }
 }

@@ -5,7 +5,7 @@ import type { FindOutdatedShares, imports } from '../../contract/api/library/imp
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
-import type { Handlers } from '../../contract/method.ts'
+import type { Handlers, Input } from '../../contract/method.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
@@ -34,6 +34,19 @@ const without = <T extends Counts>(all: T, closed: Counts): T => ({
   conversations: Math.max(0, all.conversations - closed.conversations),
   messages: Math.max(0, all.messages - closed.messages),
 })
+
+const choicesIn = ({ private: isPrivate, keepDeleted, ...answer }: Omit<Input<(typeof imports)['imports.upload']>, 'name'>) => ({
+  answer: answerIn(answer),
+  private: isPrivate,
+  keepDeleted,
+})
+
+/** An upload is not kept, because it holds the text of the deleted conversations. */
+const isRestorable = ({ state, paths, report }: ImportRecord): boolean =>
+  state === 'done' && paths.length > 0 && Boolean(report?.conversations.deleted)
+
+/** A file is often named after its conversation. */
+const closedName = 'Import'
 
 /** Minimum elapsed seconds for a meaningful rate estimate. */
 const MIN_RATE_SECONDS = 0.3
@@ -77,22 +90,30 @@ export function importHandlers({
     if (await closedIn(call, fromBase32(id))) throw new VivimError('not-found')
     return fromBase32(id)
   }
-  /** A token can watch an import that it started, whatever that brings. The counts were stored for the owner. */
+  /** A token can watch an import that it started, whatever that brings. The name and the counts were stored for the owner. */
   async function watch(call: ScopedCall, id: ImportId): ReturnType<ImportJobs['get']> {
     const { record, progress } = await jobs.get(accountOf(call.account), fromBase32(id))
     const closed = await closedIn(call, record.id)
-    return closed ? { record: without(record, closed), progress: progress && without(progress, closed) } : { record, progress }
+    if (!closed) return { record, progress }
+    return { record: { ...without(record, closed), name: closedName }, progress: progress && without(progress, closed) }
   }
 
   return {
-    'imports.upload': async ({ name, private: isPrivate, ...answer }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, body.bytes, { answer: answerIn(answer), private: isPrivate })),
-    'imports.upload-files': async ({ name, private: isPrivate }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)), { private: isPrivate })),
-    async 'imports.open'({ paths, private: isPrivate, ...answer }, { account }) {
+    'imports.upload': async ({ name, ...input }, { account, body }) =>
+      runView(await jobs.receive(accountOf(account), name, body.bytes, choicesIn(input))),
+    'imports.upload-files': async ({ name, ...input }, { account, body }) =>
+      runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)), choicesIn(input))),
+    async 'imports.open'({ paths, ...input }, { account }) {
       if (!paths.every((path) => isAbsolute(path))) throw new VivimError('bad-request', 'paths: must be absolute.')
       const name = paths.length === 1 ? basename(paths[0] ?? '') : `${basename(paths[0] ?? '')} and ${paths.length - 1} more`
-      return runView(await jobs.openPaths(accountOf(account), name, paths, { answer: answerIn(answer), private: isPrivate }))
+      return runView(await jobs.openPaths(accountOf(account), name, paths, choicesIn(input)))
+    },
+    async 'imports.restore-deleted'({ import: id }, { account }) {
+      const { record } = await jobs.get(accountOf(account), fromBase32(id))
+      if (!isRestorable(record)) throw new VivimError('import-not-resumable', 'Import the file again.')
+      const { name, paths, within, download, answer } = record
+      const options = { ...(within !== undefined && { within }), download, answer, private: record.private }
+      return runView(await jobs.openPaths(accountOf(account), name, paths, options))
     },
     'imports.list': (paging, call) =>
       filteredPage(
@@ -154,5 +175,6 @@ const runView = (record: ImportRecord) => ({
   ...(record.watched ? { watched: record.watched } : {}),
   ...(record.download && { download: record.download }),
   ...(record.private ? { private: true as const } : {}),
+  ...(isRestorable(record) && { restorable: true as const }),
   ...(record.error ? { error: record.error } : {}),
 })

@@ -9,10 +9,10 @@ import type { RunReport } from './run.ts'
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
-const inputOf = ({ staged, name, paths, within, watched, repair }: ImportRecord): StartImport['input'] =>
-  staged
-    ? { staged, name }
-    : { paths, ...(within !== undefined && { within }), ...(watched && { automatic: true }), ...(repair && { repair }) }
+const inputOf = ({ staged, name, paths, within, watched, keepDeleted, repair }: ImportRecord): StartImport['input'] => ({
+  ...(staged ? { staged, name } : { paths, ...(within !== undefined && { within }), ...(repair && { repair }) }),
+  ...((watched || keepDeleted) && { keepDeleted: true }),
+})
 
 /** `isClosing` returns true while the node or the job's account is closing. */
 export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boolean) {
@@ -92,7 +92,8 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     const { id, name, format, answer } = job.record
     if (job.record.private) await parts.privateImports.begin(account, id)
     if (job.record.download) await parts.privateImports.beginDownload(account, id, name)
-    await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name, format }] }])
+    // This event cannot be erased, and a file's name may be the title of a chat.
+    await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name: '', format }] }])
     job.running = parts.start({
       account,
       import: id,

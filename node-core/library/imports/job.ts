@@ -17,8 +17,10 @@ export interface RunningImport {
 export interface StartImport {
   account: ImportOwner
   import: Uint8Array
-  /** `within` is a base folder that the paths must not escape. `automatic` is set if the user did not start the import. */
-  input: { paths: string[]; within?: string; automatic?: true; repair?: true | 'damage' } | { staged: string; name: string }
+  /** `within` is a base folder that the paths must not escape. */
+  input: ({ paths: string[]; within?: string; repair?: true | 'damage' } | { staged: string; name: string }) & {
+    keepDeleted?: true
+  }
   answer?: ImportRecord['answer']
   onFormat(format: string): void
   onProgress(progress: RunProgress): void
@@ -45,9 +47,8 @@ export interface ImportJobsDeps {
   /** Whether the import was undone, which hides its content. */
   isUndone(account: number, importId: Uint8Array): Promise<boolean>
   /** Called before and after each run of a private import, and before each of a download. */
-  privateImports: Record<'begin' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>> & {
-    beginDownload(account: ImportOwner, importId: Uint8Array, name: string): Promise<void>
-  }
+  privateImports: Record<'begin' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>> &
+    Record<'beginDownload' | 'renameDownload', (account: ImportOwner, importId: Uint8Array, name: string) => Promise<void>>
   /** Called after a job ends, to schedule maintenance. */
   onEnd(account: number): void
   /** Reports errors not caused by the export. */

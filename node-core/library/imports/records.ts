@@ -33,6 +33,8 @@ export interface ImportRecord {
   answer?: SpeakerAnswer | undefined
   /** Its conversations are private from the start. */
   private?: boolean | undefined
+  /** It leaves out the conversations that the user has deleted. A `watched` import always does. */
+  keepDeleted?: boolean | undefined
   format: string | null
   report: ImportReport | null
   error: NonNullable<ImportReport['error']> | null
@@ -75,6 +77,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         answer,
         private: record.private,
         download: record.download,
+        keepDeleted: record.keepDeleted,
         format,
         report,
         error,
@@ -105,10 +108,7 @@ export const deleteQuery = (account: number, keys: AccountKeys, { id }: ImportRe
 
 function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
-  const inside: Pick<
-    ImportRecord,
-    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'private' | 'download' | 'format' | 'error'
-  > & {
+  const inside: Omit<ImportRecord, Exclude<keyof Row, 'name'> | 'id' | 'report'> & {
     id: string
     report: StoredImportReport | null
   } = JSON.parse(Buffer.from(keys.sealer.open(associatedData(account, row.name), row.sealed)).toString())

@@ -3,7 +3,6 @@
 import type { ImportReport } from '../../contract/api/library/imports.ts'
 import { ignoreErrors, isVivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
-import { agentNameOf } from '../../contract/library/not-understood.ts'
 import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake, StoredVersion } from '../../ports/intake.ts'
@@ -40,8 +39,8 @@ export interface RunDeps {
   isWatched?: boolean
   /** Reads every file whole, and stores only the conversations that are damaged. */
   onlyDamaged?: boolean
-  /** The user did not start the import, so it restores no session that they deleted. */
-  isAutomatic?: boolean
+  /** Leaves out the conversations that the user has deleted. */
+  keepsDeleted?: boolean | undefined
   /** Whether the user deleted it in an account that was later merged into this one. */
   wasDeletedBeforeMerge?: ((...session: Parameters<Intake['keepDeleted']>) => boolean) | undefined
   /** The files have not changed, so it only updates what the library still has of them. */
@@ -77,7 +76,7 @@ async function importSource(
     source: saved,
     answer,
     isWatched = false,
-    isAutomatic,
+    keepsDeleted,
     wasDeletedBeforeMerge,
     isRepair,
     onlyDamaged,
@@ -137,12 +136,12 @@ async function importSource(
 
   async function add(item: Extract<ImportItem, { type: 'conversation' }>, format: Format | undefined): Promise<void> {
     const { ref, conversation } = item
-    if (isAutomatic && agentNameOf(format?.source ?? '') && (await intake.keepDeleted(conversation.source, conversation.key)))
-      return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
-    const isStored = async (): Promise<boolean> => (await intake.find(conversation.source, conversation.key)) !== undefined
-    if (wasDeletedBeforeMerge?.(conversation.source, conversation.key) && !(await isStored()))
-      return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
-    if (onlyDamaged ? !(await intake.needsRepair(conversation.source, conversation.key)) : isRepair && !(await isStored())) return
+    const { source, key } = conversation
+    const isStored = async (): Promise<boolean> => (await intake.find(source, key)) !== undefined
+    if (onlyDamaged ? !(await intake.needsRepair(source, key)) : isRepair && !(await isStored())) return
+    const isDeleted = await intake[keepsDeleted ? 'keepDeleted' : 'isDeleted'](source, key)
+    if (keepsDeleted && (isDeleted || (wasDeletedBeforeMerge?.(source, key) && !(await isStored()))))
+      return tally.countDeleted('deleted')
     const { findings, shapes } = await finishConversation(item, format, intake)
     if (format?.source === 'codex' && (await linkCopy(conversation, intake.findPrompted)) && !(await isStored()))
       return tally.note({ type: 'warning', ref, reason: importReason('copy-skipped') })
@@ -157,6 +156,7 @@ async function importSource(
     }
     for (const reason of findings) note({ type: 'warning', ref, reason })
     if (isDocument(conversation)) return
+    if (isDeleted) tally.countDeleted('restored')
     const counts = countConversation(conversation)
     tally.count(counts)
     if (stored && format?.sessions && recent.length < MAX_SESSION_FINDINGS)

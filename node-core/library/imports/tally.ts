@@ -18,6 +18,7 @@ export function createTally() {
   let sum: ConversationCounts = { messages: 0, branches: 0, hidden: 0, unknownTypes: 0, attachments: { stored: 0, missing: 0 } }
   let conversations = 0
   let unreadableTotal = 0
+  const ofDeleted: { deleted?: number; restored?: number } = {}
   return {
     note({ type, ref, reason }: Finding): void {
       if (type === 'unreadable') unreadableTotal++
@@ -30,11 +31,15 @@ export function createTally() {
       sum = addCounts(sum, counts)
       conversations++
     },
+    /** A conversation that the user had deleted was left out, or has returned. */
+    countDeleted(outcome: keyof typeof ofDeleted): void {
+      ofDeleted[outcome] = (ofDeleted[outcome] ?? 0) + 1
+    },
     progress: () => ({ conversations, messages: sum.messages }),
     report({ conversations: outcomes, added, documents }: IntakeCounts) {
       const { messages: total, attachments, ...kinds } = sum
       return {
-        conversations: { ...outcomes, unreadable: listed.unreadable, unreadableTotal },
+        conversations: { ...outcomes, ...ofDeleted, unreadable: listed.unreadable, unreadableTotal },
         messages: { total, ...kinds, added, alreadyHad: Math.max(0, total - added) },
         attachments,
         documents,

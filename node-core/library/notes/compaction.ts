@@ -53,7 +53,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
     name,
   ])
   if (!known?.sealed || chunks.length === 0) return
-  const { id, target, update, edits } = openNote(account, keysOf(account), name, known.sealed)
+  const { id, target, update, edits, fromDeleted } = openNote(account, keysOf(account), name, known.sealed)
   await append(account, [
     {
       type: 'library.note-written',
@@ -64,6 +64,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
         created,
         updated,
         ...(edits && { edits }),
+        ...(fromDeleted && { fromDeleted }),
       })),
     },
     { type: 'library.note-compacted', parts: digestParts(chunks).map((some) => ({ note: id, chunks: some })) },

@@ -15,6 +15,7 @@ import type { AccountRef, Library } from '../conversations/index.ts'
 import {
   digestParts,
   foldedTag,
+  keptNotesHolder,
   noteName,
   openNote,
   rewrite,
@@ -113,9 +114,10 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
         const name = (await account.scope()).open ? undefined : `${alone}/${offset}/${limit}`
         return lists.page(account.id, name, async () => {
           const open = await whereOpen(account, 'conversation')
+          const standalone = [0, ...(await keptNotesHolder(library, account.id))]
           const rows = await reader.all<NoteRow>(
             `SELECT name, created, updated, sealed FROM note WHERE account = ? AND deleted = 0
-              AND ${open.sql} AND ${alone ? 'conversation = 0' : 'TRUE'} ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
+              AND ${open.sql} AND ${alone ? `conversation IN (${standalone.join()})` : 'TRUE'} ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
             [account.id, ...open.parameters, limit + 1, offset],
           )
           return { rows: rows.slice(0, limit), next: rows.length > limit ? cursorFor(offset + limit) : null }

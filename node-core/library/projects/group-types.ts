@@ -34,7 +34,11 @@ export interface GroupInput {
   settings: ReadonlyMap<string, Settings>
   choices: ReadonlyMap<number, Choice>
   links: ReadonlyMap<number, Links>
-  /** The local ids of the conversations that `links` name, if they are in the library. */
+  /** See `copyOriginals`. */
+  copied: ReadonlyMap<string, readonly string[]>
+  /** The originals that are deleted. */
+  deleted: ReadonlySet<string>
+  /** The local ids of the conversations that `links` and `copied` name, if they are in the library. */
   locals: ReadonlyMap<string, number>
   /** Conversations that the user made private, and that are deleted or on another computer. */
   absentPrivate: ReadonlySet<string>

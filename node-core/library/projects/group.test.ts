@@ -20,6 +20,8 @@ const input: GroupInput = {
   links: new Map(),
   locals: new Map(),
   absentPrivate: new Set(),
+  copied: new Map(),
+  deleted: new Set(),
   onBranch: new Set(),
   answers: new Map(),
 }

@@ -1,4 +1,6 @@
 /** The interface of projects for other features. */
+
+export { copyOriginals, copyPairs, recordOriginals } from './copies.ts'
 export { currentBranch } from './current-branch.ts'
 export { applyPrivacy, privateProjectKeys } from './exported.ts'
 export type { Groups } from './group.ts'

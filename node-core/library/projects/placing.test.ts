@@ -30,6 +30,8 @@ function place(stated: Partial<Origins>, ...known: string[]) {
     locals: none,
     answers: none,
     absentPrivate: new Set(),
+    copied: new Map(),
+    deleted: new Set(),
     onBranch: new Set(),
   }
   const settings = new Map([[group(input).of(0).projectId ?? '', { rule: 'private' } as const]])

@@ -41,6 +41,10 @@ export const privateImports = (context: Context) => ({
   /** Must finish before the import stores anything. */
   beginDownload: (account: AccountRef, run: Uint8Array, name: string): Promise<void> =>
     context.records(account.did).update((batch) => batch.put(closedDownloads, toBase32(run), name)),
+  renameDownload: (account: AccountRef, run: Uint8Array, name: string): Promise<void> =>
+    context.records(account.did).update(async (batch) => {
+      if (await batch.get(closedDownloads, toBase32(run))) batch.put(closedDownloads, toBase32(run), name)
+    }),
   /** Must finish before the import stores anything. */
   begin: (account: AccountRef, run: Uint8Array): Promise<void> =>
     context.records(account.did).update((batch) => batch.put(running, toBase32(run), true)),

@@ -1,8 +1,10 @@
 /**
  * Extends Private along the work, by two rules: a session is private if any folder that it worked in is, and a recorded copy is
- * private if its original is. What may be private is hidden until the user has answered a question. Pure.
+ * private if its original is. What may be private, and a copy whose original is deleted, is hidden until the user has answered a
+ * question. Pure.
  */
 import type { Question } from '../../contract/api/library/projects.ts'
+import { copyPairs } from './copies.ts'
 import { spellingKey } from './folders.ts'
 import type { Group, GroupInput } from './group-types.ts'
 import { type Match, matchPrivateFolders, type Places } from './private-folders.ts'
@@ -22,18 +24,6 @@ export interface Followed {
   questions: OpenQuestion[]
 }
 
-/** For each conversation, those that hold its text: its copies, and the snippets that it saved. */
-function copiesIn({ links, locals }: GroupInput): Map<number, number[]> {
-  const pairs = [...links].flatMap(([local, { originals, saved }]) => [
-    ...originals.map((id) => ({ from: locals.get(id), to: local })),
-    ...saved.map((id) => ({ from: local, to: locals.get(id) })),
-  ])
-  const copies = new Map<number, number[]>()
-  for (const { from, to } of pairs)
-    if (from !== undefined && to !== undefined && !copies.get(from)?.push(to)) copies.set(from, [to])
-  return copies
-}
-
 /** `hidden` are private by their project or by the user's choice. */
 export function followWork(
   input: GroupInput,
@@ -41,18 +31,20 @@ export function followWork(
   hidden: ReadonlySet<number>,
   idOf: (...key: string[]) => string,
 ): Followed {
-  const { origins, links, locals, repositories, choices, absentPrivate, answers } = input
+  const { origins, links, locals, repositories, choices, absentPrivate, answers, copied, deleted } = input
   const hasPrivateProject = places.projects.some(({ rule }) => rule === 'private')
   const reasons = new Map<number, PrivateBy>()
-  if (!hasPrivateProject && hidden.size + absentPrivate.size === 0) return { reasons, questions: [] }
+  if (!hasPrivateProject && hidden.size + absentPrivate.size + deleted.size + copied.size === 0) return { reasons, questions: [] }
   const matchOf = matchPrivateFolders(places)
-  const copies = copiesIn(input)
+  const pairs = copyPairs(input)
+  const localOf = new Map([...locals, ...[...links].map(([local, { conversation }]) => [conversation, local] as const)])
+  const copies = Map.groupBy(pairs, ({ original }) => localOf.get(original))
   const isHidden = (local: number): boolean => hidden.has(local) || reasons.has(local)
 
   function hideCopies(local: number, reason: PrivateBy): void {
     const waiting = [local]
     for (const original of waiting)
-      for (const copy of copies.get(original) ?? []) {
+      for (const { copy } of copies.get(original) ?? []) {
         if (isHidden(copy)) continue
         reasons.set(copy, reason)
         waiting.push(copy)
@@ -67,7 +59,7 @@ export function followWork(
   const doubts: (Omit<OpenQuestion, 'members'> & { local: number })[] = []
   function doubt(local: number, reason: Question['reason'], subject: string, project?: Group): void {
     const id = idOf('question', reason, subject, project?.id ?? '')
-    if (answers.get(id)) hide(local, reason === 'original' ? 'original' : 'folder')
+    if (answers.get(id)) hide(local, reason === 'original' || reason === 'deleted' ? 'original' : 'folder')
     else if (!answers.has(id)) doubts.push({ id, reason, project, local, ...(project && { place: subject }) })
   }
 
@@ -89,7 +81,9 @@ export function followWork(
     for (const match of isHidden(local) ? [] : matchesOf(local))
       if (match.doubt) doubt(local, 'place', match.doubt, match.project)
       else hide(local, 'folder')
-  for (const [local, { originals }] of links) if (originals.some((id) => absentPrivate.has(id))) hide(local, 'original')
+  for (const { copy, original } of pairs) if (absentPrivate.has(original)) hide(copy, 'original')
+  const orphans = new Set(pairs.flatMap(({ copy, original }) => (deleted.has(original) ? copy : [])))
+  for (const [id, local] of localOf) if (orphans.has(local) || copied.get(id)?.length === 0) doubt(local, 'deleted', id)
 
   const placeOf = (local: number, source = origins.get(local)?.source): string =>
     `${source} ${spellingKey(origins.get(local)?.folder ?? '')}`
@@ -97,7 +91,8 @@ export function followWork(
   for (const [local, { conversation, hasMoreFolders, continues, copiedFrom }] of links) {
     if (hasPrivateProject && hasMoreFolders) doubt(local, 'folders', conversation)
     // A fork keeps its original's folder, but a continuation starts in another.
-    if (hasPrivateProject && continues.some((id) => !locals.has(id))) doubt(local, 'original', conversation)
+    if (hasPrivateProject && !orphans.has(local) && continues.some((id) => !locals.has(id)))
+      doubt(local, 'original', conversation)
     if (!copiedFrom) continue
     privatePlaces ??= new Set([...hidden, ...reasons.keys()].map((one) => placeOf(one)))
     if (privatePlaces.has(placeOf(local, copiedFrom))) doubt(local, 'original', conversation)

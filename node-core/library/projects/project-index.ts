@@ -6,20 +6,12 @@ import { posix } from 'node:path'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection, Records } from '../../base/records/index.ts'
 import { type Source, sources } from '../../contract/content.ts'
-import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
 import { sessionSources } from '../../contract/library/sources.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { createLocks } from '../../util/lock.ts'
-import { selectEach } from '../../util/select-each.ts'
-import {
-  type AccountRef,
-  conversationHash,
-  headOf,
-  type Library,
-  states as rowStates,
-  rowsAt,
-  sourceOf,
-} from '../conversations/index.ts'
+import { type AccountRef, headOf, type Library, states as rowStates, rowsAt, sourceOf, statesOf } from '../conversations/index.ts'
+import { copyOriginals } from './copies.ts'
 import { closedDownloads, readDownloads } from './downloads.ts'
 import { normalFolder, spellingKey, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
@@ -80,8 +72,6 @@ interface State {
 const ROWS_PER_STEP = 200
 const selectSources = `SELECT id, source FROM conversation
   WHERE account = ? AND state = ${rowStates.shown} AND id IN (SELECT value FROM json_each(?))`
-const columnOf = (name: string): string =>
-  `(SELECT c.${name} FROM conversation c WHERE c.account = ? AND c.name = v.name) AS ${name}`
 const emptyState = (): State => ({
   changed: -1,
   origins: new Map(),
@@ -104,14 +94,18 @@ const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<Read
 
 /** One lookup for all, because each read by a token checks them three times. */
 const projectRecords = (records: Records) =>
-  records.cached([foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads], 'together', () =>
-    Promise.all([
-      entriesOf(records, foundRepositories),
-      entriesOf(records, projectSettings),
-      entriesOf(records, privateAnswers),
-      entriesOf(records, foundFolders),
-      entriesOf(records, closedDownloads),
-    ]),
+  records.cached(
+    [foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads, copyOriginals],
+    'together',
+    () =>
+      Promise.all([
+        entriesOf(records, foundRepositories),
+        entriesOf(records, projectSettings),
+        entriesOf(records, privateAnswers),
+        entriesOf(records, foundFolders),
+        entriesOf(records, closedDownloads),
+        entriesOf(records, copyOriginals),
+      ]),
   )
 
 export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'records'>, deps: IndexDeps): ProjectIndex {
@@ -164,18 +158,6 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     return { arrivals, visits }
   }
 
-  /** The rows of those of `ids` that have one. A deleted conversation may keep its row. */
-  async function rowsOf(account: number, ids: readonly string[]): Promise<Map<string, { id: number; state: number }>> {
-    const names = ids.map((id) => conversationHash(keysOf(account), fromBase32(id)))
-    const rows = await selectEach<{ id: number; state: number }>(
-      reader,
-      account,
-      names,
-      `${columnOf('id')}, ${columnOf('state')}`,
-    )
-    return new Map(ids.flatMap((id, at) => (rows[at]?.id ? [[id, rows[at]] as const] : [])))
-  }
-
   /** Only a folder beside a repository can be taken for its worktree, so the others' sessions are not read. */
   async function readBranches(account: AccountRef, state: State, known: ReadonlyMap<string, Repository>): Promise<void> {
     if (state.unplaced.size === 0) return
@@ -225,7 +207,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [[saved, settings, answers, folders, downloads], choices] = read
+    const [[saved, settings, answers, folders, downloads, copied], choices] = read
     await readSessions(
       account.id,
       state,
@@ -240,7 +222,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     await readBranches(account, state, known)
 
     const linked = [...state.links.values()].flatMap((links) => [...links.originals, ...links.saved])
-    const found = await rowsOf(account.id, [...new Set([...choices.keys(), ...linked])])
+    const found = await statesOf(context, account.id, [...choices.keys(), ...linked, ...[...copied].flat(2)])
     const locals = new Map([...found].flatMap(([id, row]) => (row.state === rowStates.shown ? [[id, row.id] as const] : [])))
     const asked = questionIds(state.groups)
     state.groups = group({
@@ -255,6 +237,8 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       settings,
       answers,
       locals,
+      copied,
+      deleted: new Set([...found].flatMap(([id, row]) => (row.state === rowStates.deleted ? id : []))),
       choices: new Map(
         [...choices].flatMap(([id, choice]) => (found.has(id) ? [[found.get(id)?.id ?? 0, choice] as const] : [])),
       ),

@@ -3,19 +3,29 @@ import type { Source } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { sessionSources } from '../../contract/library/sources.ts'
-import { asOwner } from '../../contract/owner-scope.ts'
-import type { Limits, Scope, ScopeOf, Visible } from '../../contract/scope.ts'
+import { closedAmong, type Limits, type Scope, type ScopeOf, type Sources, type Visible } from '../../contract/scope.ts'
 import { assertReviewed } from '../../log/beyond-cut.ts'
 import { assertNotPaused } from '../../log/damage/rows.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
-import { type AccountRef, foldedTag, type Library, partlyLost, rowsAt, summaryOf, tagsOfMany } from '../conversations/index.ts'
+import {
+  type AccountRef,
+  foldedTag,
+  hasDeleted,
+  keptNotesHolder,
+  type Library,
+  partlyLost,
+  rowsAt,
+  states,
+  statesOf,
+  summaryOf,
+  tagsOfMany,
+} from '../conversations/index.ts'
 import type { Groups } from './group.ts'
 import type { Group } from './group-types.ts'
 
 /** The conversations that posts came from, or were saved as. */
 export interface PostSources {
-  /** The user's shares with their conversations, where those are known. */
-  sharesOf(account: Did): Promise<{ id: string; conversations: readonly string[] | undefined }[]>
+  sharesOf(account: Did): Promise<readonly { key: string; sources: Sources }[]>
   savedCopiesOf(account: Did): Promise<{ post: string; conversation: ConversationId }[]>
 }
 interface ScopeDeps {
@@ -83,19 +93,34 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     return [...(await facets.having(account, 'projectLimit', [project]))].filter((local) => !closed.has(local))
   }
 
-  async function closedPostsOf(account: AccountRef, groups: Groups, open: Uint8Array): Promise<Set<string>> {
+  /** `closesAny`: some conversation is closed, so one that is on another computer, or whose import was undone, may be too. */
+  const copyCheck =
+    (account: number, open: Uint8Array, closesAny: boolean): NonNullable<Visible['openCopies']> =>
+    async (copies) => {
+      const rows = await statesOf(
+        library,
+        account,
+        copies.flatMap((sources) => sources ?? []),
+      )
+      function isOpen(conversation: string): boolean {
+        const { id = 0, state } = rows.get(conversation) ?? {}
+        return state === states.shown ? open[id] === 1 : state !== states.deleted && !closesAny
+      }
+      return copies.map((sources) => sources?.every(isOpen) ?? false)
+    }
+
+  async function closedPostsOf(account: AccountRef, groups: Groups, visible: Pick<Visible, 'openCopies'>): Promise<Set<string>> {
     const { sharesOf, savedCopiesOf } = await postSources()
-    const [shares, copies] = await Promise.all([sharesOf(account.did), savedCopiesOf(account.did)])
-    const named = [
-      ...shares.flatMap(({ conversations = [] }) => conversations),
-      ...copies.map(({ conversation }) => conversation),
-    ]
-    const locals: Map<string, number> = await library.existing(asOwner(account), [...new Set(named)] as ConversationId[])
-    // A conversation that was deleted, or is on another computer, may be a closed one.
-    const isOpen = (id: string): boolean => open[locals.get(id) ?? -1] === 1
+    const [shares, saved] = await Promise.all([sharesOf(account.did), savedCopiesOf(account.did)])
+    const rows = await statesOf(
+      library,
+      account.id,
+      saved.map(({ conversation }) => conversation),
+    )
+    const isPrivate = (row?: { id: number; state: number }): boolean => row?.state === states.shown && groups.private.has(row.id)
     return new Set([
-      ...shares.flatMap(({ id, conversations }) => (conversations?.every(isOpen) ? [] : id)),
-      ...copies.flatMap(({ post, conversation }) => (groups.private.has(locals.get(conversation) ?? -1) ? post : [])),
+      ...(await closedAmong(visible, shares, ({ sources }) => sources)).map(({ key }) => key),
+      ...saved.flatMap(({ post, conversation }) => (isPrivate(rows.get(conversation)) ? post : [])),
     ])
   }
 
@@ -108,21 +133,22 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     await assertNotPaused(reader, account.id)
     await assertReviewed(reader, account.id)
     const closed = [...groups.closed, ...(await partlyLost(reader, account.id))]
-    for (const local of closed) open[local] = 0
+    for (const local of [...closed, ...(await keptNotesHolder(library, account.id))]) open[local] = 0
     if (reads === 'sessions') open = keepOnly(open, sessionsOf(groups))
-    // Tags and projects do not limit posts. An assistant with such limits gets those only of the circles that it was given.
-    const forPosts = open
-    const closesPosts =
-      reads === 'sessions' || closed.length > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
+    // Tags and projects do not limit copies. An assistant with such limits gets posts only of the circles that it was given.
+    const forCopies = open
+    const closesAny = reads === 'sessions' || closed.length + groups.input.absentPrivate.size + groups.privateIds.length > 0
+    const openCopies = closesAny || (await hasDeleted(reader, account.id)) ? copyCheck(account.id, open, closesAny) : undefined
     if (tags.length > 0) open = keepOnly(open, await taggedWith(account, tags))
     if (projects.length > 0)
       open = keepOnly(open, (await Promise.all(projects.map((project) => inProject(account.id, groups, project, reads)))).flat())
-    let posts: ReadonlySet<string> | undefined = closesPosts ? undefined : new Set()
+    let posts: ReadonlySet<string> | undefined = openCopies ? undefined : new Set()
     return {
       open,
-      isWhole: !closesPosts && open === forPosts,
+      openCopies,
+      isWhole: !closesAny && open === forCopies,
       async closedPosts() {
-        posts ??= await closedPostsOf(account, groups, forPosts)
+        posts ??= await closedPostsOf(account, groups, { openCopies })
         return posts
       },
     }

@@ -56,7 +56,10 @@ export async function shownQuestions(reader: Reader, account: number, { question
 export function problemsOf(questions: readonly OpenQuestion[]): UserProblem[] {
   const download = questions.find(({ reason }) => reason === 'download')
   return [
-    ...(questions.some(({ reason }) => reason !== 'download') ? [{ kind: 'sessions-closed' } as const] : []),
+    ...(questions.some(({ reason }) => reason !== 'download' && reason !== 'deleted')
+      ? [{ kind: 'sessions-closed' } as const]
+      : []),
+    ...(questions.some(({ reason }) => reason === 'deleted') ? [{ kind: 'copies-closed' } as const] : []),
     ...(download ? [{ kind: 'download-closed', subject: download.place } as const] : []),
   ]
 }

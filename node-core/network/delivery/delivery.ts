@@ -283,6 +283,7 @@ export async function createDelivery(
     canSign: identities.canSign,
     compareClock: (account) => tasks.run(`clock ${account}`, () => confirmedTime.compare(account)),
     keepFarewells: (account, since) => outbox.checkpoint(account).then(() => farewells.keep(account, since)),
+    addLastTask: farewells.add,
     holdsHomeRole: identities.isHome,
     describeHome: identities.describeHome,
     keyEpoch: identities.keyEpoch,

@@ -1,5 +1,5 @@
 /**
- * Delivers a deleted account's last messages, such as the withdrawal of its posts, to those who were offline. Its keys are deleted
+ * Repeats a deleted account's unconfirmed withdrawals: its last messages, and the deletions of its uploads. Its keys are deleted
  * with it, so the envelopes are made beforehand: one for each period in which a recipient would take it.
  */
 import { createHash } from 'node:crypto'
@@ -30,7 +30,19 @@ const RETRY_MS = 10 * MINUTE
 const MAX_MESSAGES = 5000
 const PURPOSE = Buffer.from('farewell')
 
-const farewell = z.object({ card: anyBytes, envelopes: z.array(anyBytes) })
+const farewell = z.union([
+  z.object({ card: anyBytes, envelopes: z.array(anyBytes) }),
+  z.object({ type: z.string(), value: z.unknown() }),
+])
+
+/** A withdrawal that is not a message, such as the deletion of an upload. `retry` returns true once it is confirmed. */
+export interface LastTask<T> {
+  readonly type: string
+  readonly schema: z.ZodType<T>
+  /** Asked while the account is still open. */
+  unconfirmed(account: Did): Promise<T[]>
+  retry(value: T): Promise<boolean>
+}
 
 interface FarewellDeps {
   identities: Pick<Identities, 'signer'>
@@ -51,19 +63,28 @@ export function createFarewells(
       .update(context.instance.privateKey.export({ format: 'der', type: 'pkcs8' }))
       .digest()
 
-  async function store(account: Did, to: Card, messages: readonly Message[]): Promise<void> {
-    const signer = await identities.signer(account)
+  const lastTasks = new Map<string, LastTask<unknown>>()
+
+  async function store(valueFor: (starts: number) => Promise<z.output<typeof farewell>>): Promise<void> {
     const name = random(16)
     for (let period = 0; period < PERIODS; period++) {
       const starts = clock.now() + period * PERIOD_MS
-      const envelopes: Uint8Array[] = []
-      for (const { id, type, time, body } of messages)
-        envelopes.push(await sealEnvelope(signer, to, { id, type, time, body }, starts))
       const nonce = random(NONCE_BYTES)
-      const sealed = Buffer.concat([nonce, encryptGcm(keyOf(), nonce, PURPOSE, toCbor({ card: to.bytes, envelopes }))])
+      const sealed = Buffer.concat([nonce, encryptGcm(keyOf(), nonce, PURPOSE, toCbor(await valueFor(starts)))])
       const sql = 'INSERT INTO farewell (name, starts, sealed) VALUES (?, ?, ?)'
       await writer.execute([{ sql, parameters: [name, starts, new Uint8Array(sealed)] }])
     }
+    tasks.later('farewells', RETRY_MS, deliverAll)
+  }
+
+  async function storeMessages(account: Did, to: Card, messages: readonly Message[]): Promise<void> {
+    const signer = await identities.signer(account)
+    await store(async (starts) => {
+      const envelopes: Uint8Array[] = []
+      for (const { id, type, time, body } of messages)
+        envelopes.push(await sealEnvelope(signer, to, { id, type, time, body }, starts))
+      return { card: to.bytes, envelopes }
+    })
   }
 
   /** True once the recipient has taken or refused the envelope. A mailbox got its copy while the account existed. */
@@ -86,8 +107,12 @@ export function createFarewells(
       sealed && attempt(() => decryptGcm(keyOf(), sealed.subarray(0, NONCE_BYTES), PURPOSE, sealed.subarray(NONCE_BYTES)))
     // A restored node has another key.
     if (!plain) return true
-    const { card, envelopes } = fromCbor(farewell, plain)
-    for (const envelope of envelopes) if (!(await handOver(parseCard(card), envelope))) return false
+    const stored = fromCbor(farewell, plain)
+    if ('type' in stored) {
+      const task = lastTasks.get(stored.type)
+      return (await task?.retry(task.schema.parse(stored.value))) ?? false
+    }
+    for (const envelope of stored.envelopes) if (!(await handOver(parseCard(stored.card), envelope))) return false
     return true
   }
 
@@ -114,13 +139,15 @@ export function createFarewells(
       for (const [who, own] of Map.groupBy(unsent.slice(0, MAX_MESSAGES), ({ who }) => who)) {
         const card = await contacts.get(account, who)
         if (card)
-          await store(
+          await storeMessages(
             account,
             card,
             own.map(({ message }) => message),
           )
       }
-      if (unsent.length > 0) tasks.later('farewells', RETRY_MS, deliverAll)
+      for (const { type, unconfirmed } of lastTasks.values())
+        for (const value of (await unconfirmed(account)).slice(0, MAX_MESSAGES)) await store(async () => ({ type, value }))
     },
+    add: <T>(task: LastTask<T>): void => void lastTasks.set(task.type, task),
   }
 }

@@ -50,9 +50,8 @@ export function createGate(
       if (!mayReceive(key)) throw new VivimError('too-many-requests')
     },
     async filter(traffic) {
-      // The news of a revocation must not wait for the decision about that device's changes.
       await records(traffic.account).assertIndexed({
-        despiteWaiting: traffic.direction === 'out' && traffic.type === CARD_CHANGED,
+        despiteWaiting: traffic.direction === 'out' && (traffic.isWithdrawal === true || traffic.type === CARD_CHANGED),
       })
       for (const filter of filters) if (!(await filter(traffic))) throw new VivimError('forbidden')
     },

@@ -6,6 +6,7 @@ import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { OwnComputers, RevocationNotices } from './computer-types.ts'
+import type { LastTask } from './farewells.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, Audience, ExpectedRequest, Incoming, Kind, MessageKind, RequestKind } from './wire/message.ts'
 import type { Witness } from './witness.ts'
@@ -101,6 +102,8 @@ export type Filter = (traffic: {
   peer: ActorId
   direction: 'in' | 'out'
   type: string
+  /** Set for an own message that only takes something back. */
+  isWithdrawal?: boolean | undefined
 }) => boolean | Promise<boolean>
 
 export interface Outgoing {
@@ -244,6 +247,8 @@ export interface Messaging extends Pick<OwnComputers, 'otherComputers'> {
   compareClock(account: Did): void
   /** For an account that is about to be deleted: keeps trying its unconfirmed withdrawals, and what it has sent `since`. */
   keepFarewells(account: Did, since: number): Promise<void>
+  /** Lets `keepFarewells` also keep a feature's withdrawals that are not messages. */
+  addLastTask<T>(task: LastTask<T>): void
   /** Queues a message in `batch` and returns its id. The account may be among the recipients. Error: `too-large`. */
   send<Body, To extends Audience>(
     batch: RecordBatch,

@@ -9,7 +9,7 @@ import type { Writer } from '../../base/writer.ts'
 import { DAY } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { erasableImports, leftoverTombstones } from '../../library/conversations/index.ts'
+import { erasableImports, leftoverTombstones, markEarlierKeptNotes } from '../../library/conversations/index.ts'
 import { compactNotes, eraseLateNoteWrites } from '../../library/notes/index.ts'
 import { openDamage } from '../../log/damage/rows.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -148,6 +148,8 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
 
   async function erase(account: { id: number }): Promise<void> {
     await eraseLeft(account)
+    const marks = await markEarlierKeptNotes(reader, account.id, keysOf(account.id))
+    if (marks.length > 0) await writer.append(account.id, marks)
     for (const { import: importId, chunks } of await erasableImports(reader, account.id, clock.now() - ERASE_AFTER)) {
       const parts =
         chunks.length === 0

@@ -13,6 +13,7 @@ import type { Handlers, Output } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { whereOpen } from '../../library/conversations/index.ts'
 import type { ImportJobs } from '../../library/imports/index.ts'
+import { selectUndecided } from '../../log/beyond-cut.ts'
 import { isForked } from '../../log/forks.ts'
 import { logBytes } from '../../log/quota.ts'
 import { isPartlyCopied } from '../../log/refill.ts'
@@ -131,6 +132,7 @@ export function statusHandlers(
           messages: counts?.messages ?? 0,
           bytes: used,
           ...((await isPartlyCopied(reader, account.id)) && { incomplete: true as const }),
+          ...((await reader.get(selectUndecided, [account.id])) !== undefined && { changesWaiting: true as const }),
         },
         imports: parts.jobs.counts(account),
         integrity: await parts.integrity(account),

@@ -6,9 +6,11 @@ import type { ArchiveEntry } from '../../base/exporter.ts'
 import type { circles } from '../../contract/api/social/circles.ts'
 import type { people } from '../../contract/api/social/people.ts'
 import type { shares } from '../../contract/api/social/shares.ts'
-import type { Cursor, Did } from '../../contract/ids.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { Cursor } from '../../contract/ids.ts'
 import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
-import { everything } from '../../contract/owner-scope.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { ignoreCorrupt } from '../../library/export/index.ts'
 import type { Feed } from '../feed/index.ts'
 
@@ -28,8 +30,8 @@ async function all<T>(
 }
 
 export const socialExport = (api: SocialHandlers, feed: Feed) =>
-  async function* (account: Did, time: number, signal: AbortSignal): AsyncGenerator<ArchiveEntry> {
-    const call = { account, signal, caller: 'session', capabilities: ['read'], scope: everything } as const
+  async function* ({ account, scope }: ScopedCall, time: number, signal: AbortSignal): AsyncGenerator<ArchiveEntry> {
+    const call = { account, signal, caller: 'session', capabilities: ['read'], scope } as const
     const file = (path: string, content: string | Uint8Array): ArchiveEntry => ({
       path: `social/${path}`,
       time,
@@ -51,9 +53,12 @@ export const socialExport = (api: SocialHandlers, feed: Feed) =>
       await Promise.all(joined.map(async ({ id }) => decoded(await api['circles.get']({ circle: id }, call)))),
     )
     for (const { id } of await all((page) => api['shares.list'](page, call))) {
+      // A share that quotes a closed post is closed too.
+      const found = await Promise.resolve(api['shares.get']({ share: id }, call)).catch(ignoreErrors('not-found'))
+      if (!found) continue
       // A secret link contains its key.
-      const { link: _, ...share } = decoded(await api['shares.get']({ share: id }, call))
+      const { link: _, ...share } = decoded(found)
       yield json(`shares/${id}`, share)
     }
-    for await (const { path, content } of feed.exportFiles(account)) yield file(path, content)
+    for await (const { path, content } of feed.exportFiles(account, await closedPosts(scope))) yield file(path, content)
   }

@@ -17,9 +17,15 @@ function section({ name, handle }: Person, time: number, text: string): string {
   return `## ${author}, ${new Date(time).toISOString()}\n\n${lines.map((line) => `> ${line}`.trimEnd()).join('\n')}\n`
 }
 
-export async function* exportPosts({ context: { clock, records }, sharing }: FeedDeps, views: Views, account: Did) {
+export async function* exportPosts(
+  { context: { clock, records }, sharing }: FeedDeps,
+  views: Views,
+  account: Did,
+  closed: ReadonlySet<string>,
+) {
   async function* filesOf(entry: TimelineEntry) {
     const { post } = entry
+    if (closed.has(post.id) || closed.has(post.content.quote?.id ?? '')) return
     // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.
     if (post.author !== account && (!post.permissions.save || post.limited || isExpired(post, clock.now()))) return
     const incomplete = post.truncated || post.limited || post.content.attachments.length > 0
@@ -49,7 +55,8 @@ export async function* exportPosts({ context: { clock, records }, sharing }: Fee
   do {
     const { items, next } = await records(account).list(loggedResponses, { cursor, limit: 200 })
     for (const { kind, author, post, revision, body } of items.map(({ value }) => value))
-      if (author === account && kind !== 'removed') own.push({ kind, post, time: revision, text: body?.text })
+      if (author === account && kind !== 'removed' && !closed.has(post.id))
+        own.push({ kind, post, time: revision, text: body?.text })
     cursor = next ?? undefined
   } while (cursor)
   yield json('responses.json', own)

@@ -172,7 +172,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     ofProject: async ({ account, scope }, project, page) =>
       await views.list(account, { ...page, project, circle: project.circle, closed: await closedPosts(scope) }),
     countUnread,
-    exportFiles: (account) => exportPosts(deps, views, account),
+    exportFiles: (account, closed) => exportPosts(deps, views, account, closed),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)
       await responses.forgetAuthor(account, actor)

@@ -11,4 +11,5 @@ export {
   reshareMessage,
   threadMessage,
 } from './messages.ts'
+export { savedCopies, traceSavedPost } from './save.ts'
 export type { Feed } from './types.ts'

@@ -1,6 +1,7 @@
 /** "Save to library": copies a post into a conversation that names its author. */
+
 import { Readable } from 'node:stream'
-import { defineCollection, lastWriter, type Records } from '../../base/records/index.ts'
+import { defineCollection, lastWriter, type RecordBatch, type Records } from '../../base/records/index.ts'
 import { conversationId } from '../../contract/api/fields.ts'
 import type { Part } from '../../contract/content.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
@@ -9,7 +10,9 @@ import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import { escapeMarkdown, messagesOf } from '../../contract/social/post-messages.ts'
 import { conversationEvent } from '../../library/conversations/index.ts'
+import { recordOriginals } from '../../library/projects/index.ts'
 import { unreachable } from '../people/index.ts'
+import { conversationsIn, shares } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 
 export const savedPosts = defineCollection({
@@ -24,6 +27,13 @@ export const savedCopies = (records: Records): Promise<{ post: string; conversat
   records.cached([savedPosts], 'all', async () =>
     (await records.all(savedPosts)).map(({ key, value }) => ({ post: key, conversation: value })),
   )
+
+/** The saved copy of an own share is a copy of that share's conversations. */
+export async function traceSavedPost(batch: RecordBatch, post: string, copy: ConversationId): Promise<void> {
+  const share = await batch.get(shares, post)
+  const originals = share && conversationsIn(share)
+  if (originals?.length) await recordOriginals(batch, copy, originals)
+}
 
 /** The library's copy of a post, unless the user has deleted it. */
 async function savedCopy({ context, library }: FeedDeps, account: Did, post: string): Promise<ConversationId | undefined> {
@@ -67,7 +77,10 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
   }
   const { id, change } = await conversationEvent(account, deps.context.random(16), conversation, store)
   // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
-  await deps.context.records(account).update((batch) => batch.put(savedPosts, post.id, id))
+  await deps.context.records(account).update((batch) => {
+    batch.put(savedPosts, post.id, id)
+    return traceSavedPost(batch, post.id, id)
+  })
   await writer.append(deps.context.accountOf(account).id, [change])
   return id
 }

@@ -82,5 +82,5 @@ export interface Feed {
   /** Removes the posts and responses of a Fediverse account that was deleted. */
   forget(account: Did, actor: string): Promise<void>
   /** The account's own and private posts, and its responses, as files for an export. */
-  exportFiles(account: Did): AsyncIterable<{ path: string; content: string | Uint8Array }>
+  exportFiles(account: Did, closed: ReadonlySet<string>): AsyncIterable<{ path: string; content: string | Uint8Array }>
 }

@@ -23,7 +23,7 @@ export interface LinksDeps {
   >
   /** Has the address guard, and follows the proxy and Tor settings. */
   http: Pick<HttpClient, 'request'> & { close(): void }
-  delivery: Pick<Delivery, 'isHome'>
+  delivery: Pick<Delivery, 'addLastTask' | 'isHome'>
   hosting: { isActive(account: Did): Promise<boolean> }
   invites: Pick<Invites, 'shareOf'>
   notifications: Pick<Notifications, 'notify'>

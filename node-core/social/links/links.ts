@@ -50,8 +50,8 @@ export function createLinks(
   }
 
   /** `handedOut` are the uploads whose links people may have. */
-  async function find(account: Did, id: string) {
-    const share = await sharing.linkedShare(account, id)
+  async function find(account: Did, id: string, forOwner = false) {
+    const share = await sharing.linkedShare(account, id, { forOwner })
     if (!share) throw new VivimError('not-found')
     const handedOut = (await watcher.uploadsOf(account, id)).filter(({ link }) => link)
     const live = handedOut.findLast((one) => isLive(one, share, clock.now()))
@@ -61,7 +61,7 @@ export function createLinks(
 
   sharing.onView(async (account, view) => {
     if (!(await watcher.uploadsOf(account, view.id)).some(({ link }) => link)) return view
-    const { share, handedOut, live, isHosted } = await find(account, view.id)
+    const { share, handedOut, live, isHosted } = await find(account, view.id, true)
     const now = clock.now()
     const shown = live ?? handedOut.at(-1)
     if (!shown?.link) return view
@@ -178,7 +178,7 @@ export function createLinks(
         return await viewOf(id, call)
       },
       async 'web-links.replies'({ share }, { account }) {
-        const { mayAnswer } = await find(account, share)
+        const { mayAnswer } = await find(account, share, true)
         return { items: await guests.list(account, share), next: null, mayAnswer }
       },
       async 'web-links.answer'({ share: id, text }, { account }) {

@@ -27,7 +27,7 @@ export function ownThreadRoutes({ context, delivery, hosting, sharing }: LinksDe
   async function find(id: string, test = hasThread): Promise<{ account: Did; share: LinkedShare }> {
     for (const { did: account } of context.accounts()) {
       const share = (await delivery.isHome(account)) && (await sharing.linkedShare(account, id))
-      if (share && test(share) && (await hosting.isActive(account))) return { account, share }
+      if (share && test(share) && !(await share.awaitsCheck()) && (await hosting.isActive(account))) return { account, share }
     }
     throw new VivimError('not-found')
   }

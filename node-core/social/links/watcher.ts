@@ -1,4 +1,5 @@
 /** Deletes uploads that must end, from whichever computer notices first, and looks for replies from the home node. */
+import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import { createHomeTask } from '../../base/home-task.ts'
@@ -16,6 +17,8 @@ import { CHECK_MS, hasExpired, isLive, keyOf, mustDelete, type StoredUpload, upl
 
 const FIRST_RETRY_MS = 15_000
 const LONGEST_RETRY_MS = 6 * HOUR
+
+const deletion = z.object({ host: z.string(), id: z.string(), deleteToken: z.string().optional() })
 
 export type Watcher = ReturnType<typeof createWatcher>
 
@@ -64,16 +67,31 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
     await (isThere ? change(account, upload, ['lost'], { stage: 'live' }) : change(account, upload, ['live'], { stage: 'lost' }))
   }
 
-  /** Only a read that fails confirms a deletion. An upload whose time is over needs no answer. */
+  /** Only a read that fails confirms a deletion. */
+  async function deleteAtHost({ host: url, id, deleteToken = '' }: z.output<typeof deletion>): Promise<void> {
+    const host = hosts.at(url)
+    await host.delete(id, deleteToken).catch(ignoreErrors('link-host-refused'))
+    if (await host.read(id)) throw new VivimError('link-host-refused', 'It still serves the upload.')
+  }
+
+  delivery.addLastTask({
+    type: 'links.delete',
+    schema: deletion,
+    unconfirmed: async (account) =>
+      [...(await uploadsByShare(records(account))).values()]
+        .flat()
+        .flatMap(({ stage, host, id, deleteToken = '' }) => (stage === 'deleted' ? [] : { host, id, deleteToken })),
+    retry: async (upload) => (await deleteAtHost(upload).then(() => true, ignoreErrors())) ?? false,
+  })
+
+  /** An upload whose time is over needs no answer. */
   async function remove(account: Did, upload: StoredUpload): Promise<void> {
-    const host = hosts.at(upload.host)
     // From now on the link stays ended, even if the share opens again.
     await change(account, upload, ['unchecked', 'live', 'lost'], { stage: 'deleting' })
     try {
       // Also on a retry: the first attempt may not have reached the host.
       if (upload.link?.replies) await collect(account, upload).catch(ignoreErrors())
-      await host.delete(upload.id, upload.deleteToken ?? '').catch(ignoreErrors('link-host-refused'))
-      if (await host.read(upload.id)) throw new VivimError('link-host-refused', 'It still serves the upload.')
+      await deleteAtHost(upload)
     } catch (error) {
       if (!hasExpired(upload, clock.now())) throw error
     }
@@ -125,8 +143,9 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
     watches: ['links.', 'sharing.'],
     async run(account) {
       let next = Infinity
+      // While a revoked device's changes wait, only a revoked share can be read. The commit that ends the wait runs this again.
       for (const id of (await uploadsByShare(records(account))).keys())
-        next = Math.min(next, (await settle(account, id, false)).next)
+        next = Math.min(next, (await settle(account, id, false).catch(ignoreErrors('unavailable')))?.next ?? Infinity)
       return next
     },
   })

@@ -28,6 +28,8 @@ export function createSendGate(
     },
 
     async isHeld(account, group) {
+      // A waiting change may be a removal.
+      if (await records(account).isUndecided()) return true
       const list = await find(account, group)
       return !list || isHeld(account, group, list)
     },

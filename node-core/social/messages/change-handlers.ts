@@ -3,14 +3,16 @@ import type { chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { withoutContent } from './changes.ts'
-import { isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from './collections.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
+import { takesChatDelete } from '../older-nodes/index.ts'
+import { applyChange, withoutContent } from './changes.ts'
+import { isFor, isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
-import { type Change, messageId } from './wire.ts'
+import { type Change, deleteMessage, messageId } from './wire.ts'
 
 type Methods = Pick<typeof chats, 'chats.react' | 'chats.edit' | 'chats.delete-message'>
 
@@ -19,7 +21,7 @@ export function changeHandlers(
   { history, views, withChatLock, advance }: { history: History; views: Views; withChatLock: WithChatLock; advance: Advance },
 ): Handlers<Methods> {
   const { random } = deps.context
-  const { people, notifications } = deps
+  const { delivery, people, notifications } = deps
 
   async function requireMessage({ account, chat }: Turn, id: string): Promise<StoredMessage> {
     const message = await history.message(account, chat, id)
@@ -29,43 +31,79 @@ export function changeHandlers(
   }
 
   const send = (account: Did, id: string, change: Change, text = ''): Promise<void> =>
-    withChatLock(account, id, async (turn) => {
-      const { chat } = turn
-      const target = await requireMessage(turn, change.target)
-      if (!isLive(chat)) throw new VivimError('not-a-member')
-      if (change.kind !== 'react' && target.from !== account)
-        throw new VivimError('forbidden', 'Only its sender can change a message for everyone.')
-      if (target.deleted && change.kind === 'delete') return
-      if (target.event || target.deleted) throw new VivimError('bad-request', 'This message cannot be changed.')
-      for (const who of isGroup(chat) ? [] : othersIn(chat, account))
-        if (await people.isBlocked(account, who)) throw new VivimError('forbidden', 'You have blocked this person.')
-      const own = target.reactions?.find(({ from }) => from === account)
-      if (change.kind === 'react' ? change.emoji === (own?.emoji ?? '') : change.kind === 'edit' && text === target.text) return
-      const place = await history.nextPlace(account, chat)
-      // Nodes of version 0.1.0 let the latest time win.
-      const time = Math.max(place.time, (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
-      const key = toBase32(random(16))
-      // A deletion goes to every member, because one who was added later may have been a member before.
-      const audience = { withheld: target.withheld, targetOrder: change.kind === 'delete' ? undefined : orderOf(target) }
-      const stamp = { ...place, ...audience, time, order: Math.max(place.order, time) }
-      await advance(turn, { ...stamp, id: messageId(id, account, key), chat: id, from: account, key, text, files: [], change })
-    })
+    withChatLock(account, id, (turn) => write(turn, change, text), undefined, change.kind === 'delete')
 
-  async function viewOf(account: Did, chat: string, id: string) {
+  async function write(turn: Turn, change: Change, text: string): Promise<void> {
+    const { account } = turn
+    const { chat } = turn
+    const target = await requireMessage(turn, change.target)
+    if (!isLive(chat)) throw new VivimError('not-a-member')
+    if (change.kind !== 'react' && target.from !== account)
+      throw new VivimError('forbidden', 'Only its sender can change a message for everyone.')
+    if (target.deleted && change.kind === 'delete') return
+    if (target.event || target.deleted) throw new VivimError('bad-request', 'This message cannot be changed.')
+    for (const who of isGroup(chat) || change.kind === 'delete' ? [] : othersIn(chat, account))
+      if (await people.isBlocked(account, who)) throw new VivimError('forbidden', 'You have blocked this person.')
+    const own = target.reactions?.find(({ from }) => from === account)
+    if (change.kind === 'react' ? change.emoji === (own?.emoji ?? '') : change.kind === 'edit' && text === target.text) return
+    const place = await history.nextPlace(account, chat)
+    // Nodes of version 0.1.0 let the latest time win.
+    const time = Math.max(place.time, (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
+    const key = toBase32(random(16))
+    // A deletion goes to every member, because one who was added later may have been a member before.
+    const audience = { withheld: target.withheld, targetOrder: change.kind === 'delete' ? undefined : orderOf(target) }
+    const stamp = { ...place, ...audience, time, order: Math.max(place.order, time) }
+    const fresh: StoredMessage = {
+      ...stamp,
+      id: messageId(chat.id, account, key),
+      chat: chat.id,
+      from: account,
+      key,
+      text,
+      files: [],
+      change,
+    }
+    const to: Did[] = []
+    for (const who of change.kind === 'delete' ? othersIn(chat, account) : [])
+      if (isFor(chat, fresh, who) && (await takesChatDelete(delivery, account, who))) to.push(who)
+    turn.send(deleteMessage, { chat: chat.id, message: target.id }, to, (queued) => {
+      fresh.withdrawal = queued
+    })
+    await advance(turn, fresh)
+  }
+
+  delivery.on(deleteMessage, async ({ account, from, time, body }) => {
+    const known = await history.chat(account, body.chat)
+    if (!known || (await history.message(account, known, body.message))?.from !== from) return
+    await withChatLock(account, body.chat, async (turn) => {
+      const target = await history.message(account, turn.chat, body.message)
+      if (!target) return
+      const change: StoredMessage = { ...withoutContent(target), time, change: { kind: 'delete', target: target.id } }
+      const deleted = applyChange(target, change)
+      if (deleted === target) return
+      // A request keeps no changes, only their results.
+      if (turn.chat.state === 'request') turn.messages.push(change)
+      else turn.writes.push((batch) => history.replace(batch, deleted))
+    })
+    await notifications.retractAll(account, body.chat)
+  })
+
+  async function viewOf(call: ScopedCall, chat: string, id: string) {
+    const { account } = call
     const message = await history.message(account, await views.find(account, chat), id)
-    const [view] = await views.messageViews(account, message ? [message] : [])
+    const [view] = await views.messageViews(call, message ? [message] : [])
     if (!view) throw new VivimError('not-found', 'There is no such message in this chat.')
     return view
   }
 
   return {
-    async 'chats.react'({ chat, message, emoji }, { account }) {
-      await send(account, chat, { kind: 'react', target: message, emoji })
-      return viewOf(account, chat, message)
+    async 'chats.react'({ chat, message, emoji }, call) {
+      await send(call.account, chat, { kind: 'react', target: message, emoji })
+      return viewOf(call, chat, message)
     },
-    async 'chats.edit'({ chat, message, text }, { account }) {
-      await send(account, chat, { kind: 'edit', target: message }, text.toWellFormed())
-      return viewOf(account, chat, message)
+    async 'chats.edit'({ chat, message, text }, call) {
+      await send(call.account, chat, { kind: 'edit', target: message }, text.toWellFormed())
+      return viewOf(call, chat, message)
     },
     async 'chats.delete-message'({ chat, message: id, everyone }, { account }) {
       if (everyone) await send(account, chat, { kind: 'delete', target: id })

@@ -1,9 +1,11 @@
 /** The records of the messages feature. None of them holds a ratchet secret. */
+
 import { z } from 'zod'
 import { both, defineCollection, lastWriter, type Records } from '../../base/records/index.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
 import { chatCall, chatEvent, chatFile, chatNotShown } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Sources } from '../../contract/scope.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { chatRule } from './merge.ts'
 import { numbers, union } from './numbers.ts'
@@ -36,6 +38,8 @@ const messageSchema = content.omit({ body: true }).extend({
   from: did,
   /** `blob` is set once the file is stored here. */
   files: z.array(chatFile.extend({ key: symmetricKey, blob: blobId.optional() })),
+  /** For an own message with `shared`: the conversations that it is from. Absent if they are not known. */
+  sources: z.array(z.string()).optional(),
   event: chatEvent.optional(),
   call: chatCall.optional(),
   notShown: chatNotShown.optional(),
@@ -51,6 +55,8 @@ const messageSchema = content.omit({ body: true }).extend({
   withheld: z.array(z.string()).optional(),
   /** Deleted from this account only. The record stays, so that a resent copy is not stored again. */
   hidden: z.literal(true).optional(),
+  /** For an own deletion: the id in the outbox of its `chats.delete`. */
+  withdrawal: z.string().optional(),
   /** The ids of an own message's latest encryptions in the outbox. */
   queued: z.array(z.string()).optional(),
 })
@@ -62,9 +68,11 @@ export const isFor = (chat: StoredChat, message: StoredMessage, who: string): bo
 /** Changes and hidden messages are stored and sent like other messages, but are not listed. */
 export const isListed = ({ change, hidden }: StoredMessage): boolean => !change && !hidden
 export const unlistedGroup = (chat: string): string => `${chat} unlisted`
+export const sourcesOf = ({ shared, from, sources }: StoredMessage, account: Did): Sources =>
+  shared && from === account ? sources : []
 export const messageRecords = defineCollection({
   name: 'chats.message',
-  source: 'none',
+  source: { conversations: sourcesOf },
   subject: { chat: ({ chat }) => chat, messages: ({ chat }) => chat },
   schema: messageSchema,
   group: (message) => (isListed(message) ? message.chat : unlistedGroup(message.chat)),

@@ -1,6 +1,6 @@
 /** The `messages/` folder of an export: each accepted chat as JSON, with its stored files. It holds no keys. */
 import { Readable } from 'node:stream'
-import type { Did } from '../../contract/ids.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { activityRecords, messageRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { Views } from './views.ts'
@@ -14,7 +14,8 @@ const safeName = (name: string): string =>
     .toWellFormed()
 
 export const messagesExport = ({ context: { records, blobs } }: MessagesDeps, views: Views) =>
-  async function* (account: Did, time: number, signal: AbortSignal) {
+  async function* (call: ScopedCall, time: number, signal: AbortSignal) {
+    const { account } = call
     const json = (path: string, value: unknown) => ({
       path: `messages/${path}.json`,
       time,
@@ -22,14 +23,14 @@ export const messagesExport = ({ context: { records, blobs } }: MessagesDeps, vi
       content: Readable.from([Buffer.from(JSON.stringify(value, undefined, 2))]),
     })
     for (const { key: id } of await records(account).all(activityRecords)) {
-      const { kind, name, state, members, owner } = await views.chatView(account, await views.find(account, id))
+      const { kind, name, state, members, owner } = await views.chatView(call, await views.find(account, id))
       yield json(`${id}/chat`, { id, kind, name, state, members, owner })
       let cursor: string | undefined
       let part = 1
       do {
         const page = await records(account).list(messageRecords, { group: id, ascending: true, cursor, limit: MESSAGES_PER_FILE })
         const messages = page.items.map(({ value }) => value)
-        yield json(`${id}/messages-${part++}`, await views.messageViews(account, messages))
+        yield json(`${id}/messages-${part++}`, await views.messageViews(call, messages))
         for (const message of messages)
           for (const [index, { blob, name: file }] of message.files.entries()) {
             const size = blob && (await blobs.size(account, blob))

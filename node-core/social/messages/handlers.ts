@@ -7,6 +7,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
 import { takesPrivate } from '../../contract/social/actor-kind.ts'
 import type { PostContent } from '../../contract/social/post.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { changeHandlers } from './change-handlers.ts'
 import {
@@ -53,7 +54,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   const { records, blobs, clock, random } = deps.context
   const { people, notifications } = deps
   const { history, views, files, live, withChatLock, advance, discard } = parts
-  const viewOf = async (account: Did, id: string) => views.chatView(account, await views.find(account, id))
+  const viewOf = async (call: ScopedCall, id: string) => views.chatView(call, await views.find(call.account, id))
 
   async function resolve(account: Did, who: string, { orPhone = false } = {}): Promise<Did> {
     await people.requireProfile(account)
@@ -69,10 +70,11 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   }
 
   async function editGroup(
-    account: Did,
+    call: ScopedCall,
     id: string,
     edit: (turn: Turn, revision: number) => Promise<Partial<Roster> | undefined>,
   ) {
+    const { account } = call
     await withChatLock(account, id, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
@@ -83,7 +85,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       if (changes) await applyRoster(turn, { ...chat, ...changes, revision })
       await advance(turn)
     })
-    return viewOf(account, id)
+    return viewOf(call, id)
   }
 
   /** Accepting a direct chat, or writing in it, also lets that person call, share and invite. */
@@ -132,7 +134,8 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     ...views.handlers,
     ...changeHandlers(deps, parts),
     ...positionHandlers(deps, parts),
-    async 'chats.open'({ who }, { account }) {
+    async 'chats.open'({ who }, call) {
+      const { account } = call
       const peer = await resolve(account, who, { orPhone: true })
       const id = directId(account, peer)
       await withChatLock(
@@ -141,9 +144,10 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         async () => {},
         async () => directChat(account, peer, 'active'),
       )
-      return viewOf(account, id)
+      return viewOf(call, id)
     },
-    async 'chats.create'({ name, members: given }, { account }) {
+    async 'chats.create'({ name, members: given }, call) {
+      const { account } = call
       await people.requireProfile(account)
       const ids = new Set([account])
       for (const who of given) ids.add(await unblocked(account, await resolve(account, who)))
@@ -157,13 +161,14 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       }
       await deps.membership.markCurrent(account, chat.id)
       await withChatLock(account, chat.id, start, async () => chat)
-      return viewOf(account, chat.id)
+      return viewOf(call, chat.id)
     },
-    'chats.rename': ({ chat, name }, { account }) => editGroup(account, chat, async () => ({ name })),
-    async 'chats.add'({ chat: id, who }, { account }) {
+    'chats.rename': ({ chat, name }, call) => editGroup(call, chat, async () => ({ name })),
+    async 'chats.add'({ chat: id, who }, call) {
+      const { account } = call
       await views.find(account, id)
       const added = await unblocked(account, await resolve(account, who))
-      return editGroup(account, id, async ({ chat }, revision) => {
+      return editGroup(call, id, async ({ chat }, revision) => {
         if (memberOf(chat, added)) return undefined
         if (chat.members.length >= chatLimits.members)
           throw new VivimError('too-large', `A group can have ${chatLimits.members} members.`)
@@ -171,27 +176,30 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         return { members: [...chat.members, { id: added, added: revision, after }] }
       })
     },
-    async 'chats.remove'({ chat: id, who }, { account }) {
+    async 'chats.remove'({ chat: id, who }, call) {
+      const { account } = call
       await views.find(account, id)
       const removed = isDid(who) ? who : await resolve(account, who)
       if (removed === account) throw new VivimError('bad-request', 'Leave the group instead.')
-      return editGroup(account, id, async (turn) => {
+      return editGroup(call, id, async (turn) => {
         if (!memberOf(turn.chat, removed)) throw new VivimError('not-found', 'That person is not in the group.')
         return await without(turn, history, removed)
       })
     },
-    async 'chats.accept'({ chat }, { account }) {
+    async 'chats.accept'({ chat }, call) {
+      const { account } = call
       await withChatLock(account, chat, async (turn) => {
         await accept(turn)
         await advance(turn)
       })
       await notifications.retractAll(account, chat)
-      return viewOf(account, chat)
+      return viewOf(call, chat)
     },
-    async 'chats.leave'({ chat }, { account }) {
+    async 'chats.leave'({ chat }, call) {
+      const { account } = call
       if (!isGroup(await views.find(account, chat))) throw new VivimError('bad-request', 'Only a group can be left.')
       await withChatLock(account, chat, leave)
-      return viewOf(account, chat)
+      return viewOf(call, chat)
     },
     async 'chats.delete'({ chat }, { account }) {
       const seen = new Map<Did, Numbers>()
@@ -219,7 +227,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         key,
         text: text.toWellFormed(),
         files: await attachments(account, input.files),
-        ...(shared && { shared }),
+        ...(shared && { shared, sources: [...new Set(input.share?.items?.map((item) => item.slice(0, 26)))] }),
         ...(input.replyTo && { replyTo: input.replyTo }),
         ...(input.written && { written: Math.min(input.written, clock.now()) }),
       }
@@ -243,7 +251,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await advance(turn, fresh)
         return fresh
       })
-      const [view] = await views.messageViews(account, [message])
+      const [view] = await views.messageViews(call, [message])
       if (!view) throw new TypeError('expected one view for each message')
       return view
     },

@@ -141,7 +141,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await flush(turn, ready)
     }
     if (!fresh) return
-    // A deletion waits for the end of a block.
+    // This copy of a deletion waits for the end of a block.
     if (blocked.length > 0 && fresh.change?.kind !== 'delete')
       fresh.withheld = [...new Set([...(fresh.withheld ?? []), ...blocked])]
     turn.messages.push(fresh)

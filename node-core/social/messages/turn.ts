@@ -62,12 +62,16 @@ export interface Turn {
   defer(message: StoredMessage, to: Did): void
 }
 
-/** `create` makes the chat if it is unknown. Without it: error `not-found`. */
+/**
+ * `create` makes the chat if it is unknown. Without it: error `not-found`. A turn that `onlyDeletes` also runs while a revoked device's
+ * changes wait, and then leaves the keys alone, as on a node that is not the home node.
+ */
 export type WithChatLock = <T>(
   account: Did,
   chat: string,
   work: (turn: Turn) => Promise<T>,
   create?: () => Promise<StoredChat>,
+  onlyDeletes?: boolean,
 ) => Promise<T>
 
 interface TurnDeps {
@@ -117,7 +121,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
   }
 
   async function begin(account: Did, chat: StoredChat, created: boolean): Promise<Turn> {
-    const home = await delivery.isHome(account)
+    const home = (await delivery.isHome(account)) && !(await records(account).isUndecided())
     const holder = await records(account).get(holderRecords, chat.id)
     const turn: Turn = {
       account,
@@ -227,10 +231,10 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
     if (turn.home && !isLive(chat) && (edited || session.group || session.asked)) await sessions.delete(account, chat.id)
   }
 
-  return (account, id, work, create) =>
+  return (account, id, work, create, onlyDeletes = false) =>
     exclusive(`${account} ${id}`, async () => {
       began(account, id)
-      await records(account).assertIndexed()
+      await records(account).assertIndexed({ despiteWaiting: onlyDeletes })
       const known = await history.chat(account, id)
       const chat = known ?? (await create?.())
       if (!chat) throw new VivimError('not-found', 'There is no such chat.')

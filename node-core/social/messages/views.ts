@@ -4,7 +4,9 @@ import type { Chat, ChatMessage, chats } from '../../contract/api/social/chats.t
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { closedAmong } from '../../contract/scope.ts'
 import type { Person } from '../../contract/social/person.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { RETRY_FOR_MS, type RecipientState } from '../../network/delivery/index.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { versioned, withoutKnown } from '../../util/known-items.ts'
@@ -21,6 +23,7 @@ import {
   othersIn,
   type StoredChat,
   type StoredMessage,
+  sourcesOf,
   unreadRecords,
   unsentGroup,
   unsentKey,
@@ -48,6 +51,13 @@ export function createViews(
     return chat
   }
 
+  /** A token sees a message without the part that it may not read of the library. */
+  async function withinScope({ account, scope }: ScopedCall, messages: readonly StoredMessage[]): Promise<StoredMessage[]> {
+    if (!messages.some(({ shared }) => shared)) return [...messages]
+    const closed = new Set(await closedAmong(await scope(), messages, (message) => sourcesOf(message, account)))
+    return messages.map((message) => (closed.has(message) ? { ...message, shared: undefined } : message))
+  }
+
   const lineOf = (
     account: Did,
     { id, chat, time, written, text, files, event, call, notShown, edited, deleted }: StoredMessage,
@@ -68,10 +78,12 @@ export function createViews(
     files: files.map(({ name, mime, size, blob }) => ({ name, mime, size, stored: blob !== undefined })),
   })
 
-  async function responsesOf(account: Did, { chat: id, replyTo, reactions = [] }: StoredMessage) {
+  async function responsesOf(call: ScopedCall, { chat: id, replyTo, reactions = [] }: StoredMessage) {
+    const { account } = call
     const view: Pick<ChatMessage, 'reply' | 'reactions'> = {}
     if (replyTo) {
-      const answered = await history.message(account, await find(account, id), replyTo)
+      const stored = await history.message(account, await find(account, id), replyTo)
+      const [answered] = await withinScope(call, stored ? [stored] : [])
       view.reply =
         answered && isListed(answered) && !answered.deleted
           ? { id: replyTo, from: await people.person(account, answered.from), text: excerptOf(answered) }
@@ -93,7 +105,14 @@ export function createViews(
     )
     const { states } = await delivery.recipients(account, message.queued ?? [])
     const waiting = { ...WAITING, overdue: message.time < clock.now() - RETRY_FOR_MS }
-    return new Map(to.map((who, at) => [who, unsent[at] ? waiting : (states.get(who) ?? (message.number ? waiting : DELIVERED))]))
+    const withdrawn = message.withdrawal ? (await delivery.recipients(account, [message.withdrawal])).states : undefined
+    const stateOf = (who: Did, at: number): RecipientState =>
+      withdrawn?.get(who)?.state === 'delivered'
+        ? DELIVERED
+        : unsent[at]
+          ? waiting
+          : (states.get(who) ?? (message.number ? waiting : DELIVERED))
+    return new Map(to.map((who, at) => [who, stateOf(who, at)]))
   }
 
   async function pendingChangeOf(account: Did, chat: StoredChat | undefined, { lastChange }: StoredMessage) {
@@ -102,7 +121,9 @@ export function createViews(
     return state && state.state !== 'delivered' ? { pendingChange: state } : {}
   }
 
-  async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
+  async function messageViews(call: ScopedCall, stored: readonly StoredMessage[]): Promise<ChatMessage[]> {
+    const { account } = call
+    const messages = await withinScope(call, stored)
     const chats = new Map<string, StoredChat | undefined>()
     for (const { chat } of messages) if (!chats.has(chat)) chats.set(chat, await history.chat(account, chat))
     const senders = new Map<Did, Person>()
@@ -113,7 +134,7 @@ export function createViews(
       const states = await statesOf(account, chats.get(message.chat), message)
       views.push({
         ...lineOf(account, message, from),
-        ...(await responsesOf(account, message)),
+        ...(await responsesOf(call, message)),
         shared: message.shared ?? null,
         waiting: [...states.values()].filter(({ state }) => state === 'waiting').length,
         delivery: await deliveryStateOf(people, account, states, 'not-found'),
@@ -136,12 +157,13 @@ export function createViews(
     return unopened + unsent > 0 ? { awaitsKeys: { unopened, unsent } } : {}
   }
 
-  async function chatView(account: Did, chat: StoredChat): Promise<Chat> {
+  async function chatView(call: ScopedCall, chat: StoredChat): Promise<Chat> {
+    const { account } = call
     const { id, state, owner } = chat
     const group = isGroup(chat)
     const members = await Promise.all(othersIn(chat, account).map((who) => people.person(account, who)))
     const latest = await history.latest(account, chat, state === 'request' ? Infinity : 1)
-    const [last] = latest
+    const [last] = await withinScope(call, latest.slice(0, 1))
     const text = (last?.text || last?.shared?.title || '').slice(0, PREVIEW_LENGTH).toWellFormed()
     return {
       id,
@@ -161,18 +183,19 @@ export function createViews(
   }
 
   const handlers = {
-    'chats.get': async ({ chat }, { account }) => chatView(account, await find(account, chat)),
-    async 'chats.list'({ requests, cursor, limit }, { account }) {
+    'chats.get': async ({ chat }, call) => chatView(call, await find(call.account, chat)),
+    async 'chats.list'({ requests, cursor, limit }, call) {
+      const { account } = call
       if (requests) {
         const all = (await history.requests(account)).filter(({ messages }) => messages.length > 0)
         const start = Number(cursor) || 0
-        const items = await Promise.all(all.slice(start, start + limit).map(({ chat }) => chatView(account, chat)))
+        const items = await Promise.all(all.slice(start, start + limit).map(({ chat }) => chatView(call, chat)))
         return { items, next: all.length > start + limit ? (String(start + limit) as Cursor) : null }
       }
       const { items, next } = await records(account).list(activityRecords, { cursor, limit })
       const views = await mapInSteps(items, CHATS_PER_STEP, async (some) => {
         const found = await Promise.all(some.map(({ key }) => history.chat(account, key)))
-        return await Promise.all(found.flatMap((chat) => (chat ? chatView(account, chat) : [])))
+        return await Promise.all(found.flatMap((chat) => (chat ? chatView(call, chat) : [])))
       })
       return { items: views, next: next as Cursor | null }
     },
@@ -190,12 +213,14 @@ export function createViews(
         requests: await history.requestCount(account),
       }
     },
-    async 'chats.mute'({ chat, muted }, { account }) {
+    async 'chats.mute'({ chat, muted }, call) {
+      const { account } = call
       const found = await find(account, chat)
       await notifications.setLevel(account, chat, muted ? 'none' : 'all')
-      return await chatView(account, found)
+      return await chatView(call, found)
     },
-    async 'chats.messages'({ chat, cursor, known, limit }, { account }) {
+    async 'chats.messages'({ chat, cursor, known, limit }, call) {
+      const { account } = call
       const state = chat && (await find(account, chat)).state
       const page = await records(account).list(messageRecords, { group: chat, cursor, limit })
       const requests = !state || state === 'request' ? await history.requests(account) : []
@@ -207,7 +232,7 @@ export function createViews(
       const last = merged.length > limit ? merged[limit - 1] : undefined
       // A record cursor with the lowest name continues strictly before its order.
       const next = last ? `${orderOf(last)}_${'0'.repeat(32)}` : page.next
-      const items = await messageViews(account, merged.slice(0, limit).filter(isListed))
+      const items = await messageViews(call, merged.slice(0, limit).filter(isListed))
       return withoutKnown({ items: known === undefined ? items : items.map(versioned), next: next as Cursor | null }, known)
     },
     'chats.stream': (_, { account, signal }) => live.stream(account, signal),

@@ -1,2 +1,2 @@
 /** Exports the checks that other features use to support nodes of earlier releases. */
-export { joinsEarly, takesMemberPrekey, takesPins, takesSummaries } from './versions.ts'
+export { joinsEarly, takesChatDelete, takesMemberPrekey, takesPins, takesSummaries } from './versions.ts'

@@ -17,6 +17,8 @@ export const joinsEarly = announces('early-join')
 export const takesMemberPrekey = announces('member-first')
 /** Release 0.6.0 knows no pinned posts. */
 export const takesPins = announces('pins')
+/** Release 0.8.0 takes a deletion only as a chat message, which a block stops. */
+export const takesChatDelete = announces('chat-delete')
 
 /** By type: the queued messages that some releases do not know. */
 export const takesMessage: Partial<Record<string, Question>> = {

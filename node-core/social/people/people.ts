@@ -55,8 +55,8 @@ export function createPeople(
 
   delivery.extend({
     // Without receipts, both sides would mail their messages again and again.
-    filter: async ({ account, peer, type }) =>
-      passesBlock.test(type) || type === 'delivery.receipt' || !(await isBlocked(account, peer)),
+    filter: async ({ account, peer, type, isWithdrawal }) =>
+      isWithdrawal || passesBlock.test(type) || type === 'delivery.receipt' || !(await isBlocked(account, peer)),
   })
 
   return {

@@ -1,5 +1,6 @@
 /** Catching up: a node says what it holds, and a contact answers with what is missing. See docs/reference/delivery.md. */
 export { MAX_SUBJECTS } from './messages.ts'
+export { restoredLinkStates } from './tables.ts'
 export {
   DEPTH,
   DIGEST_BYTES,

@@ -23,8 +23,18 @@ CREATE TABLE restored (
 ) STRICT;
 `
 
+export const restoredLinksMigration = `
+-- One of restoredLinkStates.
+ALTER TABLE restored ADD COLUMN links INTEGER NOT NULL DEFAULT 0;
+`
+/** Whether the user has checked the links that a restore brought back, and if not, whether they open meanwhile. */
+export const restoredLinkStates = { checked: 0, open: 1, closed: 2 } as const
+
 /** Marks every account of a store as restored from a backup made at `backup`, or with 0 as recovered from nothing. */
-export const markRestoredQueries = (backup: number): Query[] => [
+export const markRestoredQueries = (backup: number, closesLinks = false): Query[] => [
   { sql: 'DELETE FROM restored', parameters: [] },
-  { sql: 'INSERT INTO restored (account, backup) SELECT id, ? FROM account', parameters: [backup] },
+  {
+    sql: 'INSERT INTO restored (account, backup, links) SELECT id, ?, ? FROM account',
+    parameters: [backup, restoredLinkStates[closesLinks ? 'closed' : 'open']],
+  },
 ]

@@ -62,7 +62,7 @@ export async function findByWords(
   { index, remove }: { index: WordIndex; remove: RemoveCredentials },
   account: Did,
   kinds: readonly SearchSource['kind'][],
-  input: Asked,
+  input: Asked & { closed: ReadonlySet<string> },
   after: Place | undefined,
 ): Promise<Page<Place>> {
   const { from = 0, to = Infinity, chat } = input
@@ -71,7 +71,7 @@ export async function findByWords(
   for (const group of groups) {
     const inChat = chat === undefined ? undefined : await group.values().next().value?.part.inGroup(account, chat)
     for (const document of group.values())
-      if (document.time >= from && document.time < to && (inChat?.has(document.row) ?? true))
+      if (document.time >= from && document.time < to && (inChat?.has(document.row) ?? true) && !input.closed.has(document.id))
         candidates.push({ document, group, terms: document.terms })
   }
   const typed = parseQuery(input.q, { lastIsPrefix: input.prefix, forms: true })

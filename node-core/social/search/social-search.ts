@@ -2,11 +2,13 @@
 
 import { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
+import { closedCopies } from '../../base/sources/index.ts'
 import type { SearchScope, search } from '../../contract/api/library/search.ts'
 import type { related } from '../../contract/api/social/related.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { cachedRemoval } from '../../library/search/index.ts'
 import { splitWorkQuery } from '../../text/tools/work.ts'
 import { findByWords } from './find.ts'
@@ -67,7 +69,7 @@ function parseCursor(cursor: string | undefined): Position {
 }
 
 export function createSocialSearch(
-  context: ContextWith<'accounts' | 'clock' | 'onCommit' | 'scheduler' | 'storage'>,
+  context: ContextWith<'accounts' | 'clock' | 'onCommit' | 'records' | 'scheduler' | 'storage'>,
   {
     sources,
     ofPosts,
@@ -85,6 +87,11 @@ export function createSocialSearch(
   const words = { index: createWordIndex(context, sources), remove: cachedRemoval() }
   const posts = { index: createPostIndex(context, ofPosts), texts: createPostTexts(context) }
 
+  const closedIn = async (call: ScopedCall): Promise<Set<string>> =>
+    new Set(
+      (await Promise.all(sources.map(({ collection }) => closedCopies(context, call, collection)))).flatMap((keys) => [...keys]),
+    )
+
   const find: Handler<Find> = async (given, call) => {
     const { in: scope = given.circle ? 'posts' : given.chat ? 'messages' : 'library', ...input } = given
     if (input.chat && scope !== 'messages') throw new VivimError('bad-request', 'Only messages can be searched by chat.')
@@ -98,7 +105,9 @@ export function createSocialSearch(
     const hasWords = scope !== 'posts' && splitWorkQuery(input.q).conditions.length === 0
     const hasPosts = scope !== 'messages' && scope !== 'people'
     const [byWords, inPosts] = await Promise.all([
-      hasWords ? findByWords(words, call.account, kindsOf[scope], asked, start.social) : noHits,
+      hasWords
+        ? findByWords(words, call.account, kindsOf[scope], { ...asked, closed: await closedIn(call) }, start.social)
+        : noHits,
       hasPosts ? posts.index.repairing(call.account, () => findPosts(posts, call, asked, start.posts)) : noHits,
     ])
     const exactTotal = (byWords.nearest ? 0 : byWords.total) + (inPosts.nearest ? 0 : inPosts.total)

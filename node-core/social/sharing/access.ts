@@ -39,12 +39,25 @@ export const isReader = ({ members, invited }: Roster, who: string): boolean => 
 export const predatesReader = ({ members, invited, history }: Roster, who: string, epoch: number): boolean =>
   !history && ((members.get(who) ?? invited.get(who))?.since ?? 0) > epoch
 
-export async function loadAccess(deps: SharingDeps, account: Did, id: string): Promise<Access | undefined> {
+/** Error: `unavailable` while a revoked device's changes wait, unless the share is revoked or this is `forOwner` to look at. */
+export async function loadAccess(
+  deps: SharingDeps,
+  account: Did,
+  id: string,
+  { forOwner = false } = {},
+): Promise<Access | undefined> {
   const records = deps.context.records(account)
   // A partly rebuilt index may have the share, but not yet an objection or the view count.
-  await records.assertIndexed()
+  await (forOwner ? records.assertRebuilt() : records.assertIndexed({ despiteWaiting: true }))
   const share = await records.get(shares, id)
+  // No waiting change can undo a revocation.
+  if (!forOwner && (!share || share.snapshot) && (await records.isUndecided())) await records.assertIndexed()
   return share && (await accessOf(deps, account, share, await records.get(progresses, id)))
+}
+
+/** Error: `unavailable` until the restrictions of another computer's version are applied. */
+export function requireApplied({ unapplied }: StoredShare): void {
+  if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
 export async function accessOf(deps: SharingDeps, account: Did, share: StoredShare, progress = noProgress): Promise<Access> {
@@ -188,6 +201,7 @@ export async function takeView(
     if (!access?.share.snapshot || (who === 'link' && !access.share.policy.link)) throw new VivimError('not-found')
     const viewer = who === 'link' ? { hasLink: true } : await viewerOf(deps, access, who.id)
     if (!decide(access.facts, viewer, 'view').allowed) throw new VivimError('not-found')
+    requireApplied(access.share)
     return { share: access.share, ref: access.share.snapshot.package, views: access.facts.views }
   }
   const granted = await check()

@@ -21,6 +21,7 @@ import type { Announcer } from './events.ts'
 import type { IncompleteShares } from './incomplete.ts'
 import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
+import type { ApplyRestrictions } from './unapplied.ts'
 import type { Additions } from './updates/additions.ts'
 import type { Unchanged } from './updates/unchanged.ts'
 
@@ -106,6 +107,7 @@ export interface SharingDeps extends SharingServices {
   >
   announce: Announcer
   openPackage: OpenPackage
+  applyRestrictions: ApplyRestrictions
   readers: Readers
   incomplete: IncompleteShares
   additions: Additions

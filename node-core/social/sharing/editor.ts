@@ -13,7 +13,7 @@ import { madeIn } from '../../contract/social/post-made.ts'
 import { extentOf } from '../../contract/social/turns.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
-import type { Access } from './access.ts'
+import { type Access, requireApplied } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { excerptOf } from './content/excerpt.ts'
 import { chooseHighlight } from './content/highlight.ts'
@@ -176,6 +176,7 @@ export async function saveShare(
   const records = deps.context.records(account)
   const old = existing ?? blankShare(deps, account)
   const { id } = old
+  requireApplied(old)
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)

@@ -3,6 +3,7 @@
 import { Readable } from 'node:stream'
 import { withAllowance } from '../../base/allowance.ts'
 import { readImage } from '../../base/files/index.ts'
+import { copiesOf } from '../../base/sources/index.ts'
 import type { shares as methods, Share } from '../../contract/api/social/shares.ts'
 import { MAX_PICTURE_BYTES } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -14,7 +15,6 @@ import { isDid } from '../../network/delivery/index.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
-import { sharesOf } from './by-conversation.ts'
 import { clip } from './content/excerpt.ts'
 import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
@@ -40,12 +40,14 @@ export function shareHandlers(
 } {
   const { people } = deps
 
-  async function find(account: Did, id: string): Promise<Access> {
-    const access = await loadAccess(deps, account, id)
+  const forOwner = { forOwner: true }
+  async function find(account: Did, id: string, options?: typeof forOwner): Promise<Access> {
+    const access = await loadAccess(deps, account, id, options)
     if (!access) throw new VivimError('not-found')
     return access
   }
   async function editable(account: Did, id: string): Promise<StoredShare> {
+    await deps.applyRestrictions(account, id)
     const { share } = await find(account, id)
     if (!share.snapshot) throw new VivimError('conflict', 'The share was revoked.')
     return share
@@ -153,8 +155,8 @@ export function shareHandlers(
     async 'shares.of-conversations'({ conversations }, { account, scope }) {
       const items: Share[] = []
       const closed = await closedPosts(scope)
-      for (const id of await sharesOf(deps.context.records(account), conversations)) {
-        const access = !closed.has(id) && (await loadAccess(deps, account, id))
+      for (const id of await copiesOf(deps.context, account, shares, conversations)) {
+        const access = !closed.has(id) && (await loadAccess(deps, account, id, forOwner))
         if (access) items.push(await viewOf(access))
       }
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
@@ -202,13 +204,13 @@ export function shareHandlers(
         paging,
         (page) => deps.context.records(account).list(shares, { group: drafts ? 'draft' : undefined, ...page }),
         async ({ key }) => {
-          const access = closed.has(key) ? undefined : await loadAccess(deps, account, key)
+          const access = closed.has(key) ? undefined : await loadAccess(deps, account, key, forOwner)
           return access && (await viewOf(access))
         },
       )
     },
     async 'shares.get'({ share }, { account, scope }) {
-      const access = await find(account, share)
+      const access = await find(account, share, forOwner)
       await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
       const { source = {}, digest = '', highlight } = access.share.snapshot ?? {}
       const histories = await Promise.all(
@@ -234,5 +236,5 @@ export function shareHandlers(
       return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
     },
   }
-  return { handlers, view: async (account, id) => viewOf(await find(account, id)) }
+  return { handlers, view: async (account, id) => viewOf(await find(account, id, forOwner)) }
 }

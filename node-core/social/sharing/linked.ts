@@ -2,10 +2,11 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { ignoringViews, loadAccess } from './access.ts'
+import { ignoringViews, loadAccess, requireApplied } from './access.ts'
 import { requireShareable } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
+import { awaitsCheck } from './restored-links.ts'
 import { decide } from './rules.ts'
 import type { LinkedShare } from './types.ts'
 
@@ -14,21 +15,24 @@ export async function linkedShareOf(
   open: OpenPackage,
   account: Did,
   id: string,
+  options?: { forOwner: boolean },
 ): Promise<LinkedShare | undefined> {
-  const access = await loadAccess(deps, account, id)
+  const access = await loadAccess(deps, account, id, options)
   if (!access) return undefined
-  const { policy, snapshot, linkKey, guestReplies } = access.share
+  const { policy, snapshot, linkKey, guestReplies, unapplied } = access.share
   return {
-    isOpen: policy.link && decide(ignoringViews(access), { hasLink: true }, 'view').allowed,
+    isOpen: policy.link && !unapplied && decide(ignoringViews(access), { hasLink: true }, 'view').allowed,
     takesReplies: guestReplies === true && policy.permissions.comment,
     maySave: policy.permissions.save && policy.maxViews === null,
     hasViewLimit: policy.maxViews !== null,
     expires: policy.expires,
+    awaitsCheck: () => awaitsCheck(deps, account, access.share),
     edition: snapshot?.time ?? Infinity,
     linkKey,
     requireShareable: (call) => requireShareable(deps.library, call, snapshot?.source.items),
     async contents() {
       if (!snapshot) throw new VivimError('not-found')
+      requireApplied(access.share)
       return await open(account, { id, author: account }, snapshot.package)
     },
   }

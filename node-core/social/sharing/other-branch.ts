@@ -3,11 +3,11 @@
  * A sent share never changes by itself, so the list of problems names it until its author updates or revokes it.
  */
 
+import { copiesIn } from '../../base/sources/index.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { decoded } from '../../contract/method.ts'
 import { everything } from '../../contract/owner-scope.ts'
-import { shareSources } from './by-conversation.ts'
 import { type AccountCall, pages } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
@@ -77,7 +77,7 @@ export function listMixedShares(deps: SharingDeps, open: OpenPackage, signal: Ab
   deps.context.problems.derive(async (account) => {
     const records = deps.context.records(account)
     const [before, now] = [checked.get(records), new Map<string, string | undefined>()]
-    for (const [version, { id, conversations = [] }] of await shareSources(records)) {
+    for (const { version, key: id, sources: conversations = [] } of await copiesIn(deps.context, account, shares)) {
       if (before?.has(version)) now.set(version, before.get(version))
       else if (conversations.length > 0)
         now.set(version, await titleIfMixed(account, id, conversations).catch(ignoreErrors('not-found')))

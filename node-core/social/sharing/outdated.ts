@@ -2,6 +2,8 @@
  * Importing a file again, or a new release, can show that a part of it was not said by the person or the model. A share keeps the text that it was
  * made with, so the import's report names those that hold such a part.
  */
+
+import { copiesIn, copiesOf } from '../../base/sources/index.ts'
 import { conversations as conversationMethods } from '../../contract/api/library/conversations.ts'
 import type { FindOutdatedShares } from '../../contract/api/library/imports.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -9,7 +11,6 @@ import type { ImportId } from '../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../contract/library/inline-markers.ts'
 import { anyStandIn } from '../../contract/social/stand-ins.ts'
 import { stripEmbeddedImages } from '../../library/redaction/index.ts'
-import { shareSources, sharesOf } from './by-conversation.ts'
 import { asShown } from './content/as-shown.ts'
 import { type AccountCall, pages, selectUnits } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
@@ -55,14 +56,14 @@ export async function outdatedShares(
 ): ReturnType<FindOutdatedShares> {
   const { account } = call
   const records = deps.context.records(account)
-  if ((await shareSources(records)).size === 0) return []
+  if ((await copiesIn(deps.context, account, shares)).length === 0) return []
   const conversations: string[] = []
   for await (const { id } of pages((cursor) =>
     deps.library['conversations.list'](listInput.parse({ import: run, unchanged: true, limit: 200, cursor }), call),
   ))
     conversations.push(id)
   const found: Awaited<ReturnType<FindOutdatedShares>> = []
-  for (const key of await sharesOf(records, conversations)) {
+  for (const key of await copiesOf(deps.context, account, shares, conversations)) {
     const { id, snapshot, draft } = (await records.get(shares, key)) ?? {}
     if (!id || !snapshot || draft) continue
     try {

@@ -102,6 +102,15 @@ async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Pr
   return JSON.stringify(progress) === JSON.stringify(found.progress) ? found : { ...found, progress: { ...progress, revision } }
 }
 
+/** Takes back what is queued, which may show what another computer hid. The edition matches none, so the share is sent again later. */
+async function hold({ delivery }: SharingDeps, batch: RecordBatch, found: Access): Promise<Access> {
+  const { progress } = found
+  if (progress.messages.length === 0) return found
+  for (const message of progress.messages) await delivery.cancel(batch, message)
+  return { ...found, progress: { ...progress, edition: 'mixed', messages: [] } }
+}
+const isHeld = (access: Access): boolean => access.share.unapplied !== undefined && stateOf(access) !== 'expired'
+
 /** The time of the share's next scheduled change of state. */
 function nextChange({ share: { snapshot, policy }, facts, progress }: Access): number {
   const times = [policy.starts ?? 0, policy.expires ?? 0, progress.wholePost?.isDue ? wholePostDue(progress) : 0]
@@ -158,14 +167,16 @@ export function createPublisher(deps: SharingDeps): Publish {
 
   /** Returns the next time at which the share's state changes without user action. */
   async function reconcile(account: Did, id: string): Promise<number> {
+    await deps.applyRestrictions(account, id)
     const access = await deps.context.records(account).update(async (batch) => {
       const loaded = await loadAccess(deps, account, id)
       // A withdrawal cannot be undone, so it waits for the confirmed time too.
       const found = loaded && { ...loaded, facts: { ...loaded.facts, now: confirmedTime(clock) } }
-      const advanced = found && (await advance(deps, batch, found))
+      const advanced = found && (await (isHeld(found) ? hold : advance)(deps, batch, found))
       if (advanced && advanced !== found) batch.put(progresses, id, advanced.progress)
       return advanced
     })
+    if (access && isHeld(access)) return confirmedTime(clock) + RETRY_DELAY
     if (access) await showInOwnFeed(deps, access)
     // The feed needs the readers, to take back the author's replies.
     if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
@@ -232,7 +243,8 @@ export function createPublisher(deps: SharingDeps): Publish {
     const sentByTwo = await records.concurrent(progresses)
     for (const id of new Set([...sentByTwo, ...(await records.concurrent(shares))])) {
       const access = await loadAccess(deps, account, id)
-      if (!access || (!sentByTwo.includes(id) && access.progress.edition === liveEditionOf(access))) continue
+      if (!access || (!sentByTwo.includes(id) && !access.share.unapplied && access.progress.edition === liveEditionOf(access)))
+        continue
       await records.update(async (batch) => {
         const progress = await batch.get(progresses, id)
         if (progress) batch.put(progresses, id, progress)
@@ -241,8 +253,22 @@ export function createPublisher(deps: SharingDeps): Publish {
     }
   }
 
+  /** While a revoked device's changes wait for the user, only revocations are carried out. The rest stays due. */
+  async function withdrawOnly(account: Did): Promise<number> {
+    const records = deps.context.records(account)
+    for (const { key, value } of (await deps.delivery.isHome(account)) ? await records.all(dueShares) : []) {
+      const share = await records.get(shares, value.share)
+      if (!share || share.snapshot) continue
+      await reconcile(account, share.id)
+      await records.update((batch) => batch.delete(dueShares, key))
+    }
+    return Infinity
+  }
+
   async function publish(account: Did): Promise<number> {
+    if (await deps.context.records(account).isUndecided()) return await withdrawOnly(account)
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
+    await deps.applyRestrictions(account)
     await markChangedCircles(account)
     await markUnblocked(account)
     await markMisdated(account)

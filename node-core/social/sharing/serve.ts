@@ -8,11 +8,12 @@ import type { Did } from '../../contract/ids.ts'
 import type { PackageRef } from '../../contract/social/post.ts'
 import { NONCE_BYTES, wrapForLink } from '../../contract/social/share-package.ts'
 import type { Incoming } from '../../network/delivery/index.ts'
-import { circleOf, ignoringViews, loadAccess, reviewersOf, takeView, viewerOf } from './access.ts'
+import { circleOf, ignoringViews, loadAccess, requireApplied, reviewersOf, takeView, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { PIECE_BYTES, postFetch, postPiece, postTicket, postView, wirePost } from './messages.ts'
 import { mayPassOn } from './passing-on.ts'
 import { editionOf, sentTo } from './recipients.ts'
+import { awaitsCheck } from './restored-links.ts'
 import { decide } from './rules.ts'
 import { keptPackages, shares } from './store.ts'
 import { visiblePost } from './visible.ts'
@@ -55,6 +56,7 @@ export function answerRequests(deps: SharingDeps): void {
     if (!access || ref?.blob !== blob || offset >= ref.size) throw new VivimError('not-found')
     const { allowed } = decide(ignoringViews(access), await viewerOf(deps, access, from), 'view')
     if (!allowed && !(await reviewersOf(deps, access)).some((reviewer) => reviewer.id === from)) throw new VivimError('not-found')
+    requireApplied(access.share)
     return ref
   }
   delivery.answer(postTicket, async ({ account, from, body: { id, blob } }) => {
@@ -79,7 +81,8 @@ export const linkRoutes =
       for (const { did } of deps.context.accounts()) {
         // First, because it waits for the other computers' mail, which may revoke the link.
         const isHome = await deps.delivery.isHome(did)
-        if (!(await deps.context.records(did).get(shares, id)) || !(await deps.hosting.isActive(did))) continue
+        const share = await deps.context.records(did).get(shares, id)
+        if (!share || !(await deps.hosting.isActive(did)) || (await awaitsCheck(deps, did, share))) continue
         if (isHome) return did
         const access = await loadAccess(deps, did, id)
         if (access?.share.policy.link && decide(access.facts, { hasLink: true }, 'view').allowed)

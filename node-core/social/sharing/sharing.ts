@@ -4,6 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { consents } from '../../contract/api/social/consents.ts'
 import type { posts } from '../../contract/api/social/posts.ts'
+import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
 import type { shareInvites } from '../../contract/api/social/share-invites.ts'
 import type { shareUpdates } from '../../contract/api/social/share-updates.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
@@ -33,6 +34,7 @@ import { createPostReader } from './reader.ts'
 import { createReaders } from './readers.ts'
 import { receivedPost, receivePosts } from './receive.ts'
 import { sentTo } from './recipients.ts'
+import { restoredLinkHandlers } from './restored-links.ts'
 import { createTakeBack } from './returned.ts'
 import { createReturnedFiles } from './returned-files.ts'
 import { decide } from './rules.ts'
@@ -40,6 +42,7 @@ import { answerRequests, linkRoutes } from './serve.ts'
 import { signSharesAgain } from './sign-again.ts'
 import { consentRequests, progresses, shares } from './store.ts'
 import type { Sharing } from './types.ts'
+import { createApplyRestrictions } from './unapplied.ts'
 import { createAdditions } from './updates/additions.ts'
 import { createUpdates } from './updates/handlers.ts'
 import { createUnchanged } from './updates/unchanged.ts'
@@ -51,7 +54,8 @@ const NEWCOMER_WAIT_MS = 3000
 export function createSharing(
   context: SharingDeps['context'],
   services: SharingServices,
-): Sharing & Feature<typeof methods & typeof shareUpdates & typeof shareInvites & typeof posts & typeof consents> {
+): Sharing &
+  Feature<typeof methods & typeof shareUpdates & typeof shareInvites & typeof posts & typeof consents & typeof restoredLinks> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
@@ -65,10 +69,12 @@ export function createSharing(
     readers: createReaders(context),
     unchanged: createUnchanged(context),
     openPackage: (...input) => openPackage(...input),
+    applyRestrictions: (...input) => applyRestrictions(...input),
   }
   const stopping = new AbortController()
   const openPackage: SharingDeps['openPackage'] = createPackageReader(base, stopping.signal)
   const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }
+  const applyRestrictions = createApplyRestrictions(deps, stopping.signal)
   const publish = createPublisher(deps)
   const own = shareHandlers(deps, openPackage, publish)
   const updates = createUpdates(deps, openPackage, publish, own.view)
@@ -123,12 +129,13 @@ export function createSharing(
     handlers: withinScope({
       ...own.handlers,
       ...invited,
+      ...restoredLinkHandlers(deps, async (account, id) => (await own.view(account, id)).hostedLink !== undefined),
       ...updates.handlers,
       ...consentHandlers(deps, requests),
       ...reader.handlers,
     }),
     routes: linkRoutes(deps),
-    linkedShare: (account, id) => linkedShareOf(deps, openPackage, account, id),
+    linkedShare: (...input) => linkedShareOf(deps, openPackage, ...input),
     hasViewLimit: async (account, id) => Boolean((await context.records(account).get(shares, id))?.policy.maxViews),
     phoneShare: async (account, id) => (await import('./file/phone-page.ts')).phoneShareOf(deps, openPackage, account, id),
     async authorize(account, id, actor, action) {

@@ -22,8 +22,8 @@ import {
   type UnitEdits,
   unitEdits,
 } from '../../contract/social/post.ts'
+import { shareRule } from './merge.ts'
 import { bytes, consentAskBody } from './messages.ts'
-import { mergePolicies, mergeRules } from './rules.ts'
 
 const stakeholder = z.object({ id: did, reason: stakeholderReason })
 
@@ -59,6 +59,15 @@ const snapshot = z.object({
 })
 export type Snapshot = z.output<typeof snapshot>
 
+/**
+ * A version of a share whose content lost a merge. `texts`: the fields that only this version changed. `selects`: it may have left out
+ * parts that the winning content has.
+ */
+const unapplied = snapshot
+  .pick({ source: true, content: true, truncated: true, package: true })
+  .extend({ texts: z.array(z.enum(['title', 'comment', 'warning'])), selects: z.boolean() })
+export type Unapplied = z.output<typeof unapplied>
+
 export const editsOf = ({ edits, time: since }: Snapshot): UnitEdits => edits ?? { since, splices: [] }
 
 /** The conversation, if the share is of one only. Earlier releases did not note the `end` that picked messages need. */
@@ -74,7 +83,9 @@ const storedShare = z.object({
   draft: z.boolean(),
   /** Absent once revoked. */
   snapshot: snapshot.optional(),
-  /** A revoked share's title in the author's own list. */
+  /** Present until `unapplied.ts` has applied their restrictions to `snapshot`. Meanwhile the share is held. */
+  unapplied: z.array(unapplied).optional(),
+  /** A revoked share's title in the author's own list, until its conversation is deleted. */
   revokedTitle: z.string().optional(),
   /** The conversations that a revoked share came from, whose rule also covers that title. */
   revokedFrom: z.array(z.string()).optional(),
@@ -99,46 +110,41 @@ export type StoredShare = z.output<typeof storedShare>
 export const conversationsIn = ({ snapshot, revokedFrom }: StoredShare): string[] | undefined =>
   snapshot ? [...new Set(snapshot.source.items?.map((item) => item.slice(0, 26)))] : revokedFrom
 
-/** Erases the content and its key, and keeps a title for the author's list. */
-export function asRevoked(share: StoredShare): StoredShare {
-  const { title, comment } = share.snapshot?.content ?? {}
-  const revokedTitle = share.revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
-  return { ...share, snapshot: undefined, revokedTitle, revokedFrom: conversationsIn(share) }
+export function titleOf({ snapshot, revokedTitle }: StoredShare): string | undefined {
+  const { title, comment } = snapshot?.content ?? {}
+  return revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
 }
 
-function mergeShares(older: StoredShare, newer: StoredShare): StoredShare {
-  // Content that was edited in a draft was never confirmed, so it must not replace what another device sent.
-  const olderWins = older.draft === newer.draft ? (older.snapshot?.time ?? 0) > (newer.snapshot?.time ?? 0) : newer.draft
-  const winner = olderWins ? older : newer
-  const epochs = { ...older.epochs }
-  for (const [circle, number] of Object.entries(newer.epochs)) epochs[circle] = Math.min(number, epochs[circle] ?? number)
-  return {
-    ...winner,
-    snapshot: older.snapshot && newer.snapshot && winner.snapshot,
-    revokedTitle: older.revokedTitle ?? newer.revokedTitle,
-    revokedFrom: older.revokedFrom ?? newer.revokedFrom,
-    policy: mergePolicies(older.policy, newer.policy),
-    guestReplies: older.guestReplies && newer.guestReplies,
-    epochs,
-    rule: mergeRules(older.rule, newer.rule),
-    stakeholders: [...new Map([...older.stakeholders, ...newer.stakeholders].map((one) => [one.id, one])).values()],
-  }
-}
+/** Erases the content and its key, and keeps a title for the author's list. */
+export const asRevoked = (share: StoredShare): StoredShare => ({
+  ...share,
+  snapshot: undefined,
+  unapplied: undefined,
+  revokedTitle: titleOf(share),
+  revokedFrom: conversationsIn(share),
+})
 
 export const quoteGroup = (post: string): string => `quote ${post}`
 
 export const shares = defineCollection<StoredShare>({
   name: 'sharing.share',
-  source: 'none',
+  source: {
+    conversations: conversationsIn,
+    withoutText: (share) => (share.revokedTitle === undefined ? share : { ...share, revokedTitle: undefined }),
+  },
   subject: { post: 'key', shares: 'any' },
   schema: storedShare,
   sort: ({ created }) => created,
   group: ({ draft, snapshot }) => (draft ? 'draft' : snapshot?.content.quote && quoteGroup(snapshot.content.quote.id)),
-  blobs: ({ snapshot }) =>
+  blobs: ({ snapshot, unapplied = [] }) =>
     snapshot
-      ? [snapshot.package.blob, snapshot.extends?.addition ?? [], (snapshot.source.pictures ?? []).map(({ blob }) => blob)].flat()
+      ? [
+          [snapshot, ...unapplied].map((one) => one.package.blob),
+          snapshot.extends?.addition ?? [],
+          (snapshot.source.pictures ?? []).map(({ blob }) => blob),
+        ].flat()
       : [],
-  merge: mergeShares,
+  merge: shareRule,
 })
 
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */

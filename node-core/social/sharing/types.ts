@@ -54,6 +54,8 @@ export interface LinkedShare {
   readonly edition: number
   /** Changes when the link is turned off and on again. */
   readonly linkKey: string
+  /** Whether its link on the node's own address is closed after a restore. */
+  awaitsCheck(): Promise<boolean>
   /** Error: `private-conversation` if its conversation has become private, so that it may reach nobody new. */
   requireShareable(call: AccountCall): Promise<unknown>
   /** Error: `not-found` once revoked. */
@@ -77,7 +79,7 @@ export interface PhoneShare {
 export interface Sharing extends PostEvents {
   /** Undefined unless the share is live and without a view limit. The caller checks the audience. */
   phoneShare(account: Did, id: string): Promise<PhoneShare | undefined>
-  linkedShare(account: Did, id: string): Promise<LinkedShare | undefined>
+  linkedShare(account: Did, id: string, options?: { forOwner: boolean }): Promise<LinkedShare | undefined>
   hasViewLimit(account: Did, id: string): Promise<boolean>
   /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>

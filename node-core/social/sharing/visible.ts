@@ -13,7 +13,7 @@ import type { Snapshot } from './store.ts'
  * when they arrive, so nothing would replace an excerpt.
  */
 export async function outgoingSnapshot(deps: SharingDeps, { account, share, progress }: Access): Promise<Snapshot | undefined> {
-  const { snapshot } = share
+  const snapshot = share.unapplied ? undefined : share.snapshot
   if (!snapshot || !progress.returned || progress.edition !== editionOf(share)) return snapshot
   return (await deps.incomplete.get(account, snapshot.package.blob))?.whole ?? snapshot
 }
@@ -21,7 +21,7 @@ export async function outgoingSnapshot(deps: SharingDeps, { account, share, prog
 /** An own share as `actor` (undefined: anonymous) gets it, if they may view it. */
 export async function visiblePost(deps: SharingDeps, account: Did, id: string, actor?: string): Promise<StoredPost | undefined> {
   const access = await loadAccess(deps, account, id)
-  if (!access) return undefined
+  if (!access || access.share.unapplied) return undefined
   const snapshot = actor && isDid(actor) ? await outgoingSnapshot(deps, access) : access.share.snapshot
   if (!snapshot) return undefined
   const permissions = permissionsOf(access.facts, await viewerOf(deps, access, actor))

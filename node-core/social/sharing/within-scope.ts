@@ -4,13 +4,13 @@ import { requireOpenPosts, type Scope } from '../../contract/scope.ts'
 type Named = Partial<Record<'share' | 'post', string>>
 type Handler = (input: Named, call: { scope: Scope }) => unknown
 
-/** Each method fails with `not-found` if it names a closed post. */
+/** Each method fails with `not-found` if it names a closed post. A share whose source is only deleted can still be revoked. */
 export const withinScope = <Handlers extends object>(handlers: Handlers): Handlers =>
   Object.fromEntries(
     Object.entries(handlers as Record<string, Handler>).map(([name, handler]): [string, Handler] => [
       name,
       async (input, call) => {
-        await requireOpenPosts(call.scope, input.share, input.post)
+        if (name !== 'shares.revoke' || !(await call.scope()).isWhole) await requireOpenPosts(call.scope, input.share, input.post)
         return await handler(input, call)
       },
     ]),

@@ -13,6 +13,8 @@ export interface Picked {
   readonly files: readonly PickedFile[]
   /** The original files or folder, if available, for importing by local path. */
   readonly given?: readonly File[]
+  /** Brings back the conversations that were deleted. Otherwise they are left out. */
+  readonly restores?: boolean
 }
 
 /** Dot folders are skipped, except these, which contain chat sessions. */

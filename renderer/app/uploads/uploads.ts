@@ -90,7 +90,7 @@ export function createUploads(
       change(id, { sent: Math.min(bytes, total), rate: rateOf(samples), secondsLeft: secondsLeft(samples, total) })
     }
     try {
-      const opened = picked.given && open ? await open(picked.given, picked.isPrivate) : undefined
+      const opened = picked.given && open && !picked.restores ? await open(picked.given, picked.isPrivate) : undefined
       if (abort.signal.aborted) return
       await arrived(opened ? { id: opened } : await begin(client, picked, abort.signal, onSent))
       remove(id)
@@ -140,7 +140,7 @@ async function begin(
   onSent: (bytes: number, at: number) => void,
 ): Promise<ImportRun> {
   const name = picked.name.toWellFormed().trim().slice(0, nameLimit) || 'export'
-  const input = { name, ...(picked.isPrivate && { private: true }) }
+  const input = { name, ...(picked.isPrivate && { private: true }), ...(!picked.restores && { keepDeleted: true }) }
   const [only] = picked.files
   if (!only) throw new VivimError('import-empty')
   if (!picked.folder) return await upload(imports['imports.upload'], input, only.file, { signal, onSent })

@@ -1,7 +1,7 @@
 import { useRef } from 'react'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { pickFiles, pickFolder } from '../../app/uploads/picking.ts'
+import { type Picked, pickFiles, pickFolder } from '../../app/uploads/picking.ts'
 import { usePrivateImports, useUploads } from '../../app/uploads/uploads-context.tsx'
 import { useImportsChanged } from '../../queries/library/imports.ts'
 import { Button } from '../button.tsx'
@@ -14,7 +14,7 @@ import css from './drop-area.module.css'
 const wholeFolders = { webkitdirectory: '' }
 
 /** File and folder pickers for imports. Drops are handled window-wide. A phone has neither drops nor folders. */
-export function DropArea() {
+export function DropArea({ restores = false, chosen }: { restores?: boolean; chosen?: () => void }) {
   const text = useText()
   const [, uploads] = useUploads()
   const [isPrivate] = usePrivateImports()
@@ -24,9 +24,13 @@ export function DropArea() {
   const toast = useToast()
   const isTouch = useIsTouch()
   const changed = useImportsChanged()
+  function add(picked: readonly Picked[]): void {
+    uploads.add(picked.map((one) => ({ ...one, restores })))
+    chosen?.()
+  }
   /** Desktop imports by path through a native dialog. Browsers upload the files. */
   const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
-    if (!host.offers('files.choose')) return field?.click()
+    if (restores || !host.offers('files.choose')) return field?.click()
     host.call('files.choose', { kind, ...(isPrivate && { private: true }) }).then(
       ({ invite }) => (invite ? uploads.add(pickFiles([new File([invite.html], invite.name)])) : changed()),
       (error: unknown) => toast({ words: errorText(error, text) }),
@@ -34,8 +38,10 @@ export function DropArea() {
   }
   return (
     <div className={css.area}>
-      <p className={css.lead}>{text(isTouch ? 'imports.area.touch' : 'imports.area')}</p>
-      <p className={css.what}>{text(isTouch ? 'imports.area.touch.what' : 'imports.drop.what')}</p>
+      {!restores && <p className={css.lead}>{text(isTouch ? 'imports.area.touch' : 'imports.area')}</p>}
+      <p className={css.what}>
+        {text(restores ? 'library.deleted.choose' : isTouch ? 'imports.area.touch.what' : 'imports.drop.what')}
+      </p>
       <div className={css.actions}>
         <Button kind={isTouch ? 'plain' : 'primary'} onClick={() => choose('files', files.current)}>
           {text('imports.choose.files')}
@@ -49,7 +55,7 @@ export function DropArea() {
         hidden
         data-kind="files"
         onChange={({ currentTarget }) => {
-          uploads.add(pickFiles([...(currentTarget.files ?? [])]))
+          add(pickFiles([...(currentTarget.files ?? [])]))
           // The same file can be chosen again.
           currentTarget.value = ''
         }}
@@ -61,7 +67,7 @@ export function DropArea() {
         hidden
         data-kind="folder"
         onChange={({ currentTarget }) => {
-          uploads.add(pickFolder([...(currentTarget.files ?? [])]))
+          add(pickFolder([...(currentTarget.files ?? [])]))
           currentTarget.value = ''
         }}
       />

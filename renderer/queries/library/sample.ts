@@ -33,7 +33,7 @@ export function useSample(): Sample {
       try {
         const { sampleFiles } = await import('../../../resources/sample/index.ts')
         const files = sampleFiles().map(({ path, content }) => ({ path, file: new File([content], path) }))
-        add([{ name: sampleName, folder: true, files }])
+        add([{ name: sampleName, folder: true, files, restores: true }])
       } finally {
         setLoading(false)
       }

@@ -1,4 +1,5 @@
 import { useIntl } from 'react-intl'
+import { deletedName } from '../../../node-core/contract/api/library/imports.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
@@ -51,7 +52,7 @@ function PastImport({
       <Row
         large
         href={`/import/${id}`}
-        name={name}
+        name={name === deletedName ? text('library.deleted.name') : name}
         aside={
           (state !== 'done' || unreadable) && (
             <span className={css.state} data-state={state}>

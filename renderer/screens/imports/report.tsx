@@ -1,7 +1,9 @@
 /** An import report: summary, unreadable items and statistics. */
+
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { importId } from '../../../node-core/contract/api/fields.ts'
+import { deletedName } from '../../../node-core/contract/api/library/imports.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -17,6 +19,7 @@ import { Failure } from './failure.tsx'
 import { formatName } from './format-name.ts'
 import { ImportStats } from './import-stats.tsx'
 import { ImportedConversations } from './imported-conversations.tsx'
+import { LeftOut } from './left-out.tsx'
 import css from './report.module.css'
 import { ReportActions } from './report-actions.tsx'
 import { Summary } from './summary.tsx'
@@ -67,7 +70,7 @@ function ReportBody({ run }: { run: ImportRun }) {
     <>
       <header className={css.head}>
         <h1>
-          <bdi>{name}</bdi>
+          <bdi>{name === deletedName ? text('library.deleted.name') : name}</bdi>
         </h1>
         <p>
           <DotSeparated facts={[formatName(format, text), when]} />
@@ -77,6 +80,7 @@ function ReportBody({ run }: { run: ImportRun }) {
       {state === 'failed' && (choices ? <Unanswered id={id} choices={choices} /> : <Failure run={run} />)}
       {error && !isVivimError(error, 'not-found') && <ErrorNotice error={error} again={() => void refetch()} />}
       {report && state !== 'failed' && <Summary report={report} state={state} />}
+      {kept && !!report?.conversations.deleted && <LeftOut run={run} count={report.conversations.deleted} />}
       {ended && !choices && <ReportActions run={run} report={report} />}
       {report && state !== 'failed' && (
         <>

@@ -36,19 +36,20 @@ export function Summary({ report, state }: { report: ImportReport; state: Import
 
 /** Independent sentences covering new, existing and missing items. */
 function sentences({ conversations, messages, attachments, complete }: ImportReport, text: Text): string[] {
-  const { imported, updated, unchanged, unreadableTotal } = conversations
+  const { imported, updated, unchanged, unreadableTotal, deleted = 0, restored = 0 } = conversations
   const nothing = !complete
     ? 'imports.summary.nothing-yet'
     : unreadableTotal > 0
       ? 'imports.summary.none-readable'
       : 'imports.summary.nothing'
   const all = [
-    imported > 0 && text('imports.summary.new', { conversations: imported }),
+    imported > restored && text('imports.summary.new', { conversations: imported - restored }),
+    restored > 0 && text('library.deleted.restored', { count: restored }),
     updated > 0 && text('imports.summary.updated', { conversations: updated }),
     imported + updated === 0 && unchanged > 0 && text('imports.summary.nothing-new', { conversations: unchanged }),
     imported + updated > 0 && unchanged > 0 && text('imports.summary.unchanged', { conversations: unchanged }),
     messages.added > 0 && text('imports.summary.added', { messages: messages.added }),
-    imported + updated + unchanged === 0 && text(nothing),
+    imported + updated + unchanged + deleted === 0 && text(nothing),
     // A stopped import cannot claim that everything was readable.
     (complete || unreadableTotal > 0) && text('imports.summary.unreadable', { conversations: unreadableTotal }),
     attachments.missing > 0 && text('imports.summary.missing', { files: attachments.missing }),

@@ -4,11 +4,8 @@ import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
-import { Confirm } from '../../components/overlays/confirm.tsx'
+import { ConfirmDeletion } from '../../components/deleting/confirm-deletion.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
-import { LiveShares } from '../../components/social/live-shares.tsx'
-import { UpgradeCopy } from '../../components/upgrade-copy.tsx'
 import { cachedSummary, useDelete, useSetFlags } from '../../queries/library/conversations.ts'
 import type { Entry } from './entries.ts'
 
@@ -114,22 +111,13 @@ export function useActions(parts: {
       )}
       {change && <ProjectDialog {...change} close={() => setChange(undefined)} />}
       {asked && (
-        <Confirm
-          title={text('library.delete.title')}
-          action={text('library.delete.action')}
-          danger
+        <ConfirmDeletion
+          conversations={[asked]}
           busy={remove.isPending}
+          error={remove.error}
           confirm={() => erase(asked)}
           close={() => setAsked(undefined)}
-        >
-          <p dir="auto">
-            <strong>{asked.title ?? text('library.untitled')}</strong>
-          </p>
-          <p>{text('library.delete.text')}</p>
-          <UpgradeCopy />
-          <LiveShares conversations={[asked.id]} />
-          {remove.error && <ErrorNotice error={remove.error} />}
-        </Confirm>
+        />
       )}
     </>
   )

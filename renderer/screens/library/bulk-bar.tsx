@@ -10,14 +10,12 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { ConfirmDeletion } from '../../components/deleting/confirm-deletion.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Confirm } from '../../components/overlays/confirm.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../components/save-file.ts'
-import { LiveShares } from '../../components/social/live-shares.tsx'
-import { UpgradeCopy } from '../../components/upgrade-copy.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useReload } from '../../queries/api.ts'
 import { useProjectsApply } from '../../queries/applies.ts'
@@ -117,20 +115,14 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
         <ProjectDialog action={asked} conversations={selected.map(({ id }) => id)} done={done} close={() => ask(undefined)} />
       )}
       {confirming && (
-        <Confirm
-          title={text('library.bulk.delete', { count })}
-          action={text('library.delete.action')}
-          danger
+        <ConfirmDeletion
+          conversations={selected}
           close={() => setConfirming(false)}
           confirm={() => {
             setConfirming(false)
             mutate(remove)
           }}
-        >
-          {text('library.bulk.warning')}
-          <UpgradeCopy />
-          <LiveShares conversations={selected.map(({ id }) => id)} />
-        </Confirm>
+        />
       )}
     </div>
   )

@@ -4,6 +4,7 @@ import { BackLink } from '../../components/back-link.tsx'
 import { useLatch } from '../../components/hooks/use-latch.ts'
 import { Page, PageHead } from '../../components/page.tsx'
 import { Entries, PageSection } from '../../components/parts.tsx'
+import { RestoredLinks } from '../../components/social/restored-links.tsx'
 import { useSetupPlan } from '../../queries/agents.ts'
 import { useDevices } from '../../queries/devices.ts'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
@@ -28,6 +29,7 @@ export default function FinishRestore() {
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
       <PageHead title={text('restore.finish')} />
+      <RestoredLinks />
       <PageSection title={text('settings.backup.own')}>
         <BackupFolder />
       </PageSection>

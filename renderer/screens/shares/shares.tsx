@@ -18,6 +18,7 @@ import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { AwaitedDeletion } from '../../components/social/links/hosted-link.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
+import { RestoredLinks } from '../../components/social/restored-links.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { ShareCard } from '../../components/social/share-card.tsx'
 import { LostLink, ShareLink } from '../../components/social/share-link.tsx'
@@ -26,6 +27,7 @@ import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { KeepUp } from '../../components/social/updates/share-progress.tsx'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { WaitingChanges } from '../../components/waiting-changes.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
 
@@ -41,6 +43,8 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
       ) : (
         <SocialPage title={title}>
           <OwnTrouble />
+          <WaitingChanges />
+          <RestoredLinks />
           <DeviceDrafts />
           <ShareList />
         </SocialPage>

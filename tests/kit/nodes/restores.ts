@@ -1,13 +1,17 @@
 /** Fills an in-process node's store from an existing account: from a backup, from its phrase, or by pairing. */
+
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { applyStagedRestore } from '../../../node-core/account/backup/staged-restore.ts'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { joinStore } from '../../../node-core/app/join.ts'
 import { migrations } from '../../../node-core/app/migrations.ts'
+import { runPendingMerge } from '../../../node-core/app/restore/pending-merge.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { restoreBackup } from '../../../node-core/app/restore/restore.ts'
+import { stageRestore } from '../../../node-core/app/restore/restore-in-place.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import type { SocialNode } from './social-node.ts'
 
@@ -18,8 +22,19 @@ export async function backUp(node: SocialNode) {
   const { phrase } = await node.call('account.phrase', {})
   const { path } = await node.call('backups.create', { path: folder })
   return {
-    restore: () =>
-      node.replaceStore((dataDirectory, keychain) => restoreBackup(path, { ...machine, dataDirectory, keychain, phrase })),
+    restore: ({ closesLinks = false } = {}) =>
+      node.replaceStore((dataDirectory, keychain) =>
+        restoreBackup(path, { ...machine, dataDirectory, keychain, phrase, closesLinks }),
+      ),
+    /** As `restore --merge` does. */
+    async merge(): Promise<void> {
+      await node.stop()
+      await stageRestore({ ...machine, dataDirectory: node.data, keychain: node.keychain, phrase }, path, true)
+      const previous = await applyStagedRestore(node.data, async () => {})
+      await node.start()
+      await runPendingMerge(node.node, previous ?? '', node.keychain)
+      await node.node.idle()
+    },
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   }
 }

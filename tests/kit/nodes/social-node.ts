@@ -125,6 +125,9 @@ export async function socialNode({
     get node() {
       return node
     },
+    get keychain() {
+      return keychain
+    },
     get delivery() {
       return node.delivery
     },

@@ -48,7 +48,7 @@ export function testJobs(store: TestStore, { directory, sources = {}, gate }: Te
           source,
           isWatched: 'within' in input,
           isRepair: 'repair' in input,
-          isAutomatic: 'automatic' in input,
+          keepsDeleted: input.keepDeleted,
           records: store.sessionRecords(),
           intake: createIntake(store.intakeParts(importId)),
           store: put,

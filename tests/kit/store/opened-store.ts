@@ -2,6 +2,7 @@
  * Decrypts every encrypted column of a store with its keys, to test which data remains. Authentication is skipped, so
  * anything that decrypts is shown.
  */
+import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -44,7 +45,10 @@ export const columnsOf = (db: Database.Database): { table: string; column: strin
 /** Decrypts with an account's store and search keys, using the passphrase file. The node must be stopped. */
 export async function openedStore(data: string, passphraseFile: string): Promise<OpenedCell[]> {
   const passphrase = passphraseBytes(await readFile(passphraseFile, 'utf8'))
-  const keychain = await openFileKeychain({ directory: data, passphrase, random: systemRandom })
+  return await openedCells(data, await openFileKeychain({ directory: data, passphrase, random: systemRandom }))
+}
+
+export async function openedCells(data: string, keychain: Keychain): Promise<OpenedCell[]> {
   const db = lookInto(data)
   try {
     const cells: OpenedCell[] = []

@@ -112,7 +112,7 @@ async function rootKeyIsReplaced(life: Life): Promise<void> {
 async function changesConflict(life: Life): Promise<void> {
   const closer = life.pick(life.computers)
   const editor = life.pick(life.computers.filter((one) => one !== closer))
-  const kinds = new Set([life.pick(SHARED_RESTRICTIONS), life.pick(RESTRICTIONS)])
+  const kinds = new Set([life.pick(SHARED_RESTRICTIONS), life.pick(RESTRICTIONS), 'hidden' as const])
   await visitOffline(life, closer, async () => {
     for (const kind of kinds) await life.close(closer, kind)
   })

@@ -1,14 +1,16 @@
 /** What people do in one account's life, and what must therefore hold. `life-rules.ts` checks it. */
 import assert from 'node:assert/strict'
 import { ignoreErrors } from '../../../node-core/contract/errors.ts'
+import { shares } from '../../../node-core/social/sharing/index.ts'
 import { allowRefusal, type chanceOf } from './chance.ts'
 import type { ComputerWorld } from './computer-world.ts'
-import { GONE, type PreparedLife, QUESTION, REGRET, SECRET } from './life-world.ts'
+import { GONE, GOSSIP, NAME, type PreparedLife, QUESTION, REGRET, SECRET } from './life-world.ts'
 import type { Machine } from './machine.ts'
-import { titlesForToken, titlesOn } from './own-computers.ts'
+import { nodeOf, titlesForToken, titlesOn } from './own-computers.ts'
 
 export const RESTRICTIONS = ['member', 'group', 'circle', 'post', 'private', 'deleted', 'followers', 'block'] as const
-export type Restriction = (typeof RESTRICTIONS)[number]
+/** Hiding a word is chosen apart from the others, so that it changes no seed's other choices. */
+export type Restriction = (typeof RESTRICTIONS)[number] | 'hidden'
 /** Bo hears of these. */
 export const SHARED_RESTRICTIONS: readonly Restriction[] = ['member', 'group', 'circle', 'post']
 const AUDIENCES = ['circle', 'circle', 'public', 'direct', 'reply'] as const
@@ -78,8 +80,13 @@ export class Life {
       shown.add('member')
     if (!(await call('chats.get', { chat: ids.chats.own })).members.some(({ id }) => id === cy.did)) shown.add('group')
     if (!circles.includes(ids.oldCircle)) shown.add('circle')
-    if (!(await call('feed.list', { limit: 200 })).items.some(({ text }) => text === REGRET)) shown.add('post')
-    if (machine === this.bo) return shown
+    const posts = (await call('feed.list', { limit: 200 })).items.map(({ text }) => text)
+    if (!posts.includes(REGRET)) shown.add('post')
+    if (machine === this.bo)
+      return posts.some((text) => text.startsWith(GOSSIP) && !text.includes(NAME)) ? shown.add('hidden') : shown
+    // Until the home node has merged two versions, the share is held.
+    const gossip = await nodeOf(machine).context.records(machine.did).get(shares, ids.gossip)
+    if ([gossip?.snapshot, ...(gossip?.unapplied ?? [])].some((one) => !one?.content.comment?.includes(NAME))) shown.add('hidden')
     const titles = await titlesOn(machine)
     if (titles.includes(SECRET) && !readable.includes(SECRET)) shown.add('private')
     if (!titles.includes(GONE)) shown.add('deleted')
@@ -89,7 +96,10 @@ export class Life {
   }
 
   /** Makes a restriction, unless Ada has made it already. */
-  async close(machine: Machine, one = this.pick(RESTRICTIONS.filter((kind) => !this.closed.has(kind)))): Promise<void> {
+  async close(
+    machine: Machine,
+    one: Restriction = this.pick(RESTRICTIONS.filter((kind) => !this.closed.has(kind))),
+  ): Promise<void> {
     if (!one || this.closed.has(one)) return
     const { ids, cy } = this
     const { call } = machine
@@ -99,6 +109,7 @@ export class Life {
       group: () => call('chats.remove', { chat: ids.chats.own, who: cy.did }),
       circle: () => call('circles.delete', { circle: ids.oldCircle }),
       post: () => call('shares.revoke', { share: ids.regret }),
+      hidden: () => call('shares.edit', { share: ids.gossip, redact: [NAME] }),
       private: () => call('projects.set-private', { conversations: [ids.secret], private: true }),
       deleted: () => call('conversations.delete', { conversation: ids.gone }),
       followers: () => call('profile.set', { approveFollowers: true }),
@@ -112,7 +123,7 @@ export class Life {
   }
 
   /** An edit that must not undo this restriction, if the computer has not heard of it. */
-  async edit({ call, name: editor }: Machine, against = this.pick(RESTRICTIONS)): Promise<void> {
+  async edit({ call, name: editor }: Machine, against: Restriction = this.pick(RESTRICTIONS)): Promise<void> {
     const { ids, cy } = this
     const name = `Edited ${++this.#count}`
     this.steps.push(`${editor} edits ${against}`)
@@ -125,6 +136,7 @@ export class Life {
       group: () => call('chats.rename', { chat: ids.chats.own, name }),
       circle: () => call('circles.edit', { circle: ids.oldCircle, name }),
       post: () => call('shares.edit', { share: ids.regret, policy: { circles: [ids.circle], people: [this.bo.did] } }),
+      hidden: () => call('shares.edit', { share: ids.gossip, warning: name }),
       private: () => call('conversations.edit', { conversation: ids.secret, starred: true }),
       deleted: () => call('conversations.edit', { conversation: ids.gone, starred: true }),
       followers: () => call('profile.set', { bio: name }),

@@ -88,7 +88,8 @@ export async function findingsOn(life: Life, machine: Machine): Promise<Findings
   const shown = await life.restrictionsOn(machine)
   if (!shown) return { faults: [...faults, `${name} is paused by: ${await waitingOn(machine)}`] }
   for (const one of closed)
-    if (!shown.has(one) && (machine !== bo || SHARED_RESTRICTIONS.includes(one))) faults.push(`Opened: ${name} lacks “${one}”`)
+    if (!shown.has(one) && (machine !== bo || one === 'hidden' || SHARED_RESTRICTIONS.includes(one)))
+      faults.push(`Opened: ${name} lacks “${one}”`)
   if (!closed.has('post') && !held.includes(REGRET)) faults.push(`Lost: ${name} lacks ${REGRET}`)
   if (machine === bo) return { faults }
 

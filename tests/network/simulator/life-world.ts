@@ -9,6 +9,8 @@ import { newFolder } from './world.ts'
 export const MACHINES = ['bo', 'cy', 'desktop', 'laptop', 'third']
 /** The texts of what Ada may close later, and of the post under which people reply. */
 export const [SECRET, GONE, REGRET, QUESTION] = ['Secret', 'Gone', 'Regret', 'Question']
+/** A post, and the word that Ada may hide in it. */
+export const [GOSSIP, NAME] = ['Gossip about', 'quillwort']
 
 export interface PreparedLife extends Disposable {
   /** In the order of `MACHINES`, by the number of Ada's computers. Her desktop is the home node. */
@@ -22,6 +24,7 @@ export interface PreparedLife extends Disposable {
     readonly secret: ConversationId
     readonly gone: ConversationId
     readonly regret: string
+    readonly gossip: string
     readonly question: string
   }
 }
@@ -39,6 +42,7 @@ export async function prepareLife(): Promise<PreparedLife> {
     secret: await capture(SECRET),
     gone: await capture(GONE),
     regret: (await desktop.call('shares.create', { comment: REGRET, policy })).id,
+    gossip: (await desktop.call('shares.create', { comment: `${GOSSIP} ${NAME}`, policy })).id,
     question: (await bo.call('shares.create', { comment: QUESTION, policy })).id,
   }
   await desktop.call('circles.invite', { circle: ids.oldCircle, who: bo.did })

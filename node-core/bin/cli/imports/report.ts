@@ -8,12 +8,14 @@ const shownUnreadable = 20
 
 export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>): string[] {
   const { conversations, messages, attachments, documents, warnings, complete } = report
-  const { unreadable, unreadableTotal } = conversations
+  const { unreadable, unreadableTotal, deleted = 0, restored = 0 } = conversations
   const more = unreadableTotal - Math.min(unreadable.length, shownUnreadable)
   return [
     `${look.bold(oneLine(report.name))}: ${report.format ? `${report.format}, ` : ''}${stateOf(report)}, ${duration(report.seconds)}`,
     `  Conversations  ${listed([
-      `${number(conversations.imported)} new`,
+      `${number(conversations.imported - restored)} new`,
+      some(restored, 'deleted before and now back'),
+      some(deleted, 'deleted before and left out'),
       some(conversations.updated, 'updated'),
       some(conversations.unchanged, 'already here'),
       some(unreadableTotal, 'unreadable'),
@@ -33,6 +35,8 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
     ...(documents > 0
       ? [`  Documents      ${pluralize(documents, 'project, memory or similar item', 'projects, memories and similar items')}`]
       : []),
+    ...(restored > 0 ? ['  “--keep-deleted” leaves deleted conversations out of an import.'] : []),
+    ...(deleted > 0 ? ['  To bring the deleted ones back, run “vivim import FILE”.'] : []),
     ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
     ...(warnings.some(({ code }) => code === 'labels-unknown') ? ['  “vivim import - --me LABEL” splits it.'] : []),
     ...(report.notUnderstood

@@ -1,6 +1,8 @@
 /** `vivim share --link-host`. */
+import type { restoredLinks } from '../../../contract/api/social/restored-links.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { Output } from '../../../contract/method.ts'
 import { parseHost } from '../../../contract/social/links/address.ts'
 import type { GuestReply } from '../../../contract/social/links/replies.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -79,3 +81,12 @@ export const guestReplyLines = ({ by, name, time, quote, text }: GuestReply): st
   ...(quote ? [`  > ${oneLine(quote)}`] : []),
   ...indented(text),
 ]
+
+export function restoredLinkLines({ items, closed }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
+  if (items.length === 0) return ['No restored link waits for a check.']
+  return [
+    `The backup does not know which of these links you revoked later. They ${closed ? 'stay closed for now' : 'open again'}:`,
+    ...items.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
+    'Close one with “vivim share revoke ID”. Then keep the others with “vivim share restored --keep”.',
+  ]
+}

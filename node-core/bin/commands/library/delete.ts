@@ -1,11 +1,26 @@
 /** `vivim delete`: permanently deletes a conversation after confirmation. */
 
 import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
+import type { Remains } from '../../../contract/api/library/deleting.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
+import { nonEmptyLists } from '../../cli/filters.ts'
 import { oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { awaitedLines, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { parseConversation } from '../../cli/values/ids.ts'
+
+type Listed = Remains['shares'][number]
+const idsOf = (items: readonly { id: string }[]): string[] => items.map(({ id }) => id)
+const lineOf = ({ id, title }: Listed, kind: string): string => `  ${id}  ${kind}  ${truncate(oneLine(title ?? 'Untitled'), 60)}`
+
+const remainingLines = ({ conversations, messages }: Remains): string[] => [
+  ...(conversations.length > 0 ? ['These copies of it remain, closed to assistants, until you delete them too:'] : []),
+  ...conversations.map((one) => lineOf(one, 'copy')),
+  ...(messages > 0
+    ? [`You sent parts of it in ${pluralize(messages, 'chat message')}. Those remain until you delete them.`]
+    : []),
+]
 
 export const deleteCommand = command({
   name: 'delete',
@@ -14,21 +29,27 @@ export const deleteCommand = command({
   least: 1,
   options: {
     yes: { type: 'boolean', summary: 'skips the confirmation prompt' },
-    revoke: { type: 'boolean', summary: 'also revokes the conversation’s shares' },
+    revoke: { type: 'boolean', summary: 'also revokes the conversation’s shares, and erases their drafts' },
   },
   examples: [
     ['delete ID', 'asks for confirmation'],
     ['delete ID --yes', 'for scripts'],
   ],
-  async run({ values, words: [id = ''], context: { terminal, signal, connect, dataDirectory } }) {
+  more: 'Exit code 3: it is deleted, but a link host has not confirmed a revocation.',
+  async run({ values, words: [id = ''], context }) {
+    const { terminal, signal, connect, dataDirectory } = context
     const conversation = parseConversation(id)
     if (!values.yes && !terminal.interactive)
       throw new VivimError('bad-request', 'Deletion is permanent; use --yes to confirm without a terminal.')
     await using node = await connect()
     const { title, messages } = await node.call('conversations.get', { conversation }, signal)
     const { items: live } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
+    const remains = await node.call('conversations.remains', { conversations: [conversation] }, signal)
+    const { shares, drafts } = remains
     const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer.trim())
-    const listed = live.map(({ id, state, title, summary }) => `  ${id}  ${state}  ${truncate(oneLine(title || summary), 60)}`)
+    const say = (lines: readonly string[]): void => lines.forEach((line) => void terminal.say(line))
+    const stateOf = (share: string): string => live.find((one) => one.id === share)?.state ?? 'expired'
+    const listed = [...shares.map((one) => lineOf(one, stateOf(one.id))), ...drafts.map((one) => lineOf(one, 'draft'))]
     let { revoke } = values
     if (!values.yes) {
       const answer = await terminal.ask(
@@ -36,31 +57,43 @@ export const deleteCommand = command({
         signal,
       )
       if (!isYes(answer)) throw new VivimError('cancelled', 'Nothing was deleted.')
-      if (live.length > 0 && !revoke) {
-        for (const line of ['These shares of it stay live unless you revoke them:', ...listed]) terminal.say(line)
+      if (listed.length > 0 && !revoke) {
+        say(['These shares of it keep its text unless you revoke them:', ...listed])
         revoke = isYes(await terminal.ask('Revoke them? [y/N] ', signal))
       }
     }
-    if (revoke) for (const { id: share } of live) await node.call('shares.revoke', { share }, signal)
+    const awaited = revoke ? await revokeShares(context, node, idsOf([...shares, ...drafts])) : []
+    const code = awaited.length > 0 ? 3 : 0
     await node.call('conversations.delete', { conversation }, signal)
-    const remaining = revoke ? [] : live.map(({ id }) => id)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
-    if (terminal.json)
+    if (terminal.json) {
       terminal.printJson({
-        ...(remaining.length > 0 && { liveShares: remaining }),
+        ...nonEmptyLists({
+          liveShares: revoke ? [] : idsOf(live),
+          drafts: revoke ? [] : idsOf(drafts),
+          unconfirmedShares: idsOf(awaited),
+          copies: idsOf(remains.conversations),
+        }),
         ...(upgradeCopies.length > 0 && { upgradeCopies }),
+        ...(remains.messages > 0 && { sentMessages: remains.messages }),
       })
-    else if (remaining.length === 0)
-      terminal.say(live.length > 0 ? `Deleted, and revoked ${pluralize(live.length, 'share')}.` : 'Deleted.')
-    else
-      for (const line of ['Deleted. These shares stay live until you run “vivim share revoke ID”:', ...listed]) terminal.say(line)
-    if (terminal.json || upgradeCopies.length === 0) return 0
+      return code
+    }
+    const revoked = shares.length - awaited.length
+    if (revoke || listed.length === 0)
+      terminal.say(revoked > 0 ? `Deleted, and revoked ${pluralize(revoked, 'share')}.` : 'Deleted.')
+    else say(['Deleted. These shares keep its text until you run “vivim share revoke ID”:', ...listed])
+    if (revoke && drafts.length > 0) terminal.say(`Erased ${pluralize(drafts.length, 'draft')} of a share.`)
+    if (awaited.length > 0) say(awaitedLines(awaited))
+    if (revoke) await sayWhoIsNotTold(context, node, idsOf(shares))
+    say(remainingLines(remains))
+    if (upgradeCopies.length === 0) return code
     for (const copy of upgradeCopies) terminal.say(describeUpgradeCopy(copy))
     if (
       !values.yes &&
       isYes(await terminal.ask('Remove it now? Going back to the previous release then needs a backup. [y/N] ', signal))
     )
       await node.call('upgrade-copies.remove', {}, signal)
-    return 0
+    return code
   },
 })

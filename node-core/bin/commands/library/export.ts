@@ -1,4 +1,5 @@
 /** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
+
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
@@ -15,6 +16,7 @@ import { bytes } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
 import type { Progress } from '../../cli/progress.ts'
 import { validators } from '../../cli/values/validators.ts'
+import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
 
 const incompleteWarning =
   'This export leaves out the imported content that is still on your other computer. Export there, or keep both on until it is copied.'
@@ -41,7 +43,8 @@ export const exportCommand = command({
     ['export - | ssh server "cat > everything.zip"', 'into a pipe'],
   ],
   more: 'The file is not encrypted: anyone who has it can read it. For an encrypted copy, use “vivim backup”.',
-  async run({ values, words: [file = ''], context: { terminal, signal, connect } }) {
+  async run({ values, words: [file = ''], context }) {
+    const { terminal, signal, connect } = context
     const input = parseInput(api['export.get'].input, {
       ...filtersOf(values),
       ...nonEmptyLists({ conversation: values.conversation }),
@@ -59,6 +62,7 @@ export const exportCommand = command({
       const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
       progress.end()
       if (incomplete) terminal.say(incompleteWarning)
+      await warnOfWaitingChanges(context, node)
       const damage = await knownDamage(node, signal)
       if (damage) terminal.say(leftOutWarning('export', damage))
       if (piped) return 0

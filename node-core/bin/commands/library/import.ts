@@ -30,6 +30,7 @@ export const importCommand = command({
     'assistant': { type: 'string', value: 'LABEL', takes: validators.name, summary: 'with --me: the label of the answers' },
     'document': { type: 'boolean', summary: 'keeps a text whole, without speakers' },
     'private': { type: 'boolean', summary: 'makes it private before any assistant can read it' },
+    'keep-deleted': { type: 'boolean', summary: 'leaves out the conversations that you have deleted' },
     'yes': { type: 'boolean', summary: 'does not ask whether to make it private' },
   },
   examples: [
@@ -64,11 +65,12 @@ export const importCommand = command({
     const mayAsk = !piped && !values.yes && !terminal.json
     const isPrivate = values.private || (await offerPrivate(context, node, mayAsk))
     const choices = { ...answer, ...(isPrivate && { private: true }) }
+    const ofExport = { ...choices, ...(values['keep-deleted'] && { keepDeleted: true }) }
     async function start(): Promise<ImportId> {
-      if (!input) return (await node.call('imports.open', { paths, ...choices }, signal)).id
+      if (!input) return (await node.call('imports.open', { paths, ...ofExport }, signal)).id
       if (input.pasted || (answer && values.name === undefined))
         return (await node.upload('captures.paste', choices, input.bytes, signal)).import
-      return (await node.upload('imports.upload', { name: values.name ?? 'export', ...choices }, input.bytes, signal)).id
+      return (await node.upload('imports.upload', { name: values.name ?? 'export', ...ofExport }, input.bytes, signal)).id
     }
     const code = await trackImport(context, node, await start())
     if (code !== 1 && !terminal.json) await sayWhatIsClosed(context, node)

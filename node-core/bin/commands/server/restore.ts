@@ -1,16 +1,18 @@
 /** `vivim restore`: restores a backup, and in a terminal sets this computer up again. */
+
 import { join, resolve } from 'node:path'
 import { storeParts } from '../../../account/backup/members.ts'
 import { isFolder, pathExists } from '../../../adapters/optional-file.ts'
 import type { Restored } from '../../../app/restore/restore.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
 import { BACKUP_FOLDER } from '../../../contract/api/backups.ts'
-import { VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
 import { agreesToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
+import { restoredLinkLines } from '../../cli/sharing/link.ts'
 import { foregroundNode } from '../../client/connect.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 
@@ -58,18 +60,14 @@ export const restoreCommand = command({
         `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}).${start}`,
       )
     }
-    let hasProfile = true
-    if (merges || setsUp) {
-      await using node = await context.connect()
-      await waitForMerge(context, node, started)
-      hasProfile = Boolean((await node.call('profile.get', {}, signal)).profile)
-    }
+    const { hasProfile, links } = await lookAtRestored(context, started, merges || setsUp)
     const remaining = remainingSteps(restored.others, setsUp)
     if (terminal.json) {
-      terminal.printJson({ ...restored, remaining })
+      terminal.printJson({ ...restored, remaining, ...(links?.items[0] && { restoredLinks: links.items }) })
       return 0
     }
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
+    for (const line of links?.items[0] ? restoredLinkLines(links) : []) terminal.say(line)
     terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')
     const folder = await backupFolderAt(source)
     const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
@@ -78,6 +76,19 @@ export const restoreCommand = command({
     return code
   },
 })
+
+/** Unless it `mustOpen`, a restored store that cannot be opened now is no error. */
+async function lookAtRestored(context: Context, started: number, mustOpen: boolean) {
+  async function look() {
+    await using node = await context.connect()
+    if (mustOpen) await waitForMerge(context, node, started)
+    return {
+      hasProfile: !mustOpen || Boolean((await node.call('profile.get', {}, context.signal)).profile),
+      links: await node.call('shares.restored-links', {}, context.signal),
+    }
+  }
+  return (await (mustOpen ? look() : look().catch(ignoreErrors()))) ?? { hasProfile: true, links: undefined }
+}
 
 /** A store whose database is lost still has its files. */
 async function hasLibrary(directory: string): Promise<boolean> {

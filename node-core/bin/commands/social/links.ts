@@ -1,8 +1,10 @@
-/** The commands for a share's link: uploading it to a link host, and its guests' replies. */
+/** The commands for a share's link: uploading it to a link host, its guests' replies, and checking it after a restore. */
+
 import { VivimError } from '../../../contract/errors.ts'
 import { guestLimits } from '../../../contract/social/links/replies.ts'
 import { type Command, command } from '../../cli/arguments.ts'
-import { guestReplyLines, hostedLines, uploadShare } from '../../cli/sharing/link.ts'
+import { pluralize } from '../../cli/format.ts'
+import { guestReplyLines, hostedLines, restoredLinkLines, uploadShare } from '../../cli/sharing/link.ts'
 import { shareOptions } from '../../cli/sharing/options.ts'
 import { pageLines, printResult, textUpTo } from '../../cli/social.ts'
 
@@ -23,6 +25,22 @@ export const linkCommands: readonly Command[] = [
         (share) => (share.link ? [share.link, ...hostedLines(share)] : []),
       )
     },
+  }),
+  command({
+    name: 'share restored',
+    summary: 'lists the links that a restore brought back',
+    options: { keep: { type: 'boolean', summary: 'confirms that those which are left may open' } },
+    examples: [['share restored', 'then “share revoke ID” for each that you had revoked']],
+    run: ({ values: { keep }, context }) =>
+      printResult(
+        context,
+        async (node, signal) => {
+          const links = await node.call('shares.restored-links', {}, signal)
+          if (keep) await node.call('shares.keep-links', {}, signal)
+          return { ...links, closed: links.closed && !keep }
+        },
+        (links) => (keep ? [`Kept ${pluralize(links.items.length, 'link')}.`] : restoredLinkLines(links)),
+      ),
   }),
   command({
     name: 'share guests',

@@ -1,30 +1,23 @@
 /** `vivim share` and `vivim consent`. */
 
-import { setTimeout } from 'node:timers/promises'
 import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
 import type { Following } from '../../../contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
-import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
+import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { formatDateTime, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { importLastSession } from '../../cli/imports/last-session.ts'
 import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
 import { checkInviteOptions, inviteLines, shareWithInvite } from '../../cli/sharing/invite.ts'
-import {
-  awaitsDeletion,
-  checkLinkOptions,
-  hostedLines,
-  sayNotUploaded,
-  uploadShare,
-  warnOfNewLink,
-} from '../../cli/sharing/link.ts'
+import { checkLinkOptions, hostedLines, sayNotUploaded, uploadShare, warnOfNewLink } from '../../cli/sharing/link.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
+import { awaitedLines, describeNotTold, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import {
   choicesOf,
   chooseEarlierShare,
@@ -46,10 +39,8 @@ import {
   textUpTo,
 } from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
+import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
 import type { NodeClient } from '../../client/client.ts'
-
-const CONFIRMATION_POLLS = 10
-const CONFIRMATION_POLL_MS = 150
 
 const noRecipientsTexts: Record<NonNullable<Share['noRecipients']>, string> = {
   'empty-circle': 'Nobody gets this, because the circle is empty. Run “vivim invite --once --circle NAME --earlier-posts”.',
@@ -76,21 +67,6 @@ const shareLines = ({
   ...(noRecipients ? [`  ${noRecipientsTexts[noRecipients]}`] : []),
   ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
 ]
-
-function describeNotTold({ total, people }: NonNullable<Share['notTold']>): string {
-  const more = total > people.length ? ` and ${number(total - people.length)} more` : ''
-  return `Not told yet: ${oneLine(people.map(({ name }) => name).join(', '))}${more}`
-}
-
-/** Gives recipients who are online a moment to confirm a revocation, and returns those who have not. */
-async function waitUntilTold(node: NodeClient, share: string, signal: AbortSignal): Promise<Share['notTold']> {
-  for (let polls = node.remote ? CONFIRMATION_POLLS : 0; ; polls--) {
-    // A revoked draft is gone.
-    const found = await node.call('shares.get', { share }, signal).catch(ignoreErrors('not-found'))
-    if (!found?.notTold || polls === 0) return found?.notTold
-    await setTimeout(CONFIRMATION_POLL_MS, undefined, { signal })
-  }
-}
 
 /** A share is active once it is stored, but only a running home node sends it. */
 async function sayWhatWaits({ terminal, signal }: Context, node: NodeClient): Promise<void> {
@@ -308,6 +284,7 @@ export const shareCommands: readonly Command[] = [
         context,
         async (node, signal) => {
           const { items, next } = await readPages(values, (page) => node.call('shares.list', page, signal))
+          await warnOfWaitingChanges(context, node)
           const followed = (await node.call('shares.following', {}, signal)).items
           return { items: items.map((share) => ({ ...share, following: followed.find(({ id }) => id === share.id) })), next }
         },
@@ -352,23 +329,15 @@ export const shareCommands: readonly Command[] = [
     least: 1,
     options: {},
     examples: [['share revoke ID', 'readers can keep what they have seen']],
-    async run({ words: [share = ''], context: { terminal, signal, connect } }) {
-      await using node = await connect()
-      const result = await node.call('shares.revoke', { share }, signal)
-      const revoked = await node.call('shares.get', { share }, signal).catch(ignoreErrors('not-found'))
-      if (revoked && awaitsDeletion(revoked)) {
-        terminal.report({ hostedLink: revoked.hostedLink }, ['Not revoked yet.', ...hostedLines(revoked)].join('\n'))
+    async run({ words: [share = ''], context }) {
+      await using node = await context.connect()
+      const [awaited] = await revokeShares(context, node, [share])
+      if (awaited) {
+        context.terminal.report({ hostedLink: awaited.hostedLink }, awaitedLines([awaited]).join('\n'))
         return 3
       }
-      if (terminal.json) {
-        terminal.printJson(result)
-        return 0
-      }
-      terminal.print('Revoked.')
-      const notTold = await waitUntilTold(node, share, signal)
-      if (!notTold) return 0
-      terminal.say(`${describeNotTold(notTold)}. They can read their copy until their node hears of it.`)
-      terminal.say('Your home node keeps trying while it runs. “vivim share list” shows who is left.')
+      context.terminal.report({}, 'Revoked.')
+      await sayWhoIsNotTold(context, node, [share])
       return 0
     },
   }),

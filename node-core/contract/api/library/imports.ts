@@ -65,6 +65,7 @@ const run = z
     private: z.literal(true).optional().describe('True if it was started as private.'),
     download: z.literal(true).optional().describe('True for an export from a downloads folder. See `projects.questions`.'),
     watched: z.literal(true).optional().describe('True for an auto-import from a watched folder or the browser extension.'),
+    restorable: z.literal(true).optional().describe('True if `imports.restore-deleted` can read its files again.'),
     error: failure.optional(),
   })
   .meta({ id: 'Import' })
@@ -81,6 +82,8 @@ const report = z
       imported: count,
       updated: count,
       unchanged: count.describe('Already here, and not newer.'),
+      deleted: count.optional().describe('Left out, because you had deleted them.'),
+      restored: count.optional().describe('Those of `imported` that you had deleted.'),
       unreadable: z.array(finding).describe('The first 1,000, with the place and the reason.'),
       unreadableTotal: count,
     }),
@@ -133,6 +136,10 @@ const progress = z
   .meta({ id: 'ImportProgress' })
 
 const one = z.strictObject({ import: importId })
+const choices = {
+  private: importAsPrivate,
+  keepDeleted: z.boolean().optional().describe('Leaves out the conversations that you have deleted. By default they return.'),
+}
 
 export const imports = defineMethods({
   'imports.upload': {
@@ -142,7 +149,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: speakerAnswer.extend({ name: label.describe('The file’s name.'), private: importAsPrivate }),
+    input: speakerAnswer.extend({ name: label.describe('The file’s name.'), ...choices }),
     output: run,
     errors: ['import-empty', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -155,7 +162,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: z.strictObject({ name: label.describe('The folder’s name.'), private: importAsPrivate }),
+    input: z.strictObject({ name: label.describe('The folder’s name.'), ...choices }),
     output: run,
     errors: ['import-empty', 'import-unsafe-name', 'import-bomb', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -166,7 +173,7 @@ export const imports = defineMethods({
     callers: 'local',
     input: speakerAnswer.extend({
       paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.'),
-      private: importAsPrivate,
+      ...choices,
     }),
     output: run,
     errors: ['not-found', 'import-empty', 'storage-full', 'quota-exceeded'],
@@ -229,6 +236,16 @@ export const imports = defineMethods({
     output: run,
     errors: ['not-found', 'import-running', 'import-not-resumable', 'storage-full', 'quota-exceeded'],
   },
+  'imports.restore-deleted': {
+    http: 'POST /api/v1/imports/{import}/restore-deleted',
+    summary: 'Reads the files of an import again in a new one, which brings back the deleted conversations that it left out.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: one,
+    output: run,
+    errors: ['not-found', 'import-not-resumable', 'storage-full', 'quota-exceeded'],
+  },
   'imports.undo': {
     http: 'POST /api/v1/imports/{import}/undo',
     summary: 'Undoes an import. Its content is hidden immediately and erased after 30 days.',
@@ -258,3 +275,5 @@ export const imports = defineMethods({
 
 /** The name of the sample conversations' import. */
 export const sampleName = 'VIVIM sample'
+/** Replaces an import's name once all its conversations are deleted. */
+export const deletedName = 'Deleted conversations'

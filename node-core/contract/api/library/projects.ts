@@ -51,9 +51,9 @@ const question = z
   .object({
     id: z.string().regex(entityPattern),
     reason: z
-      .enum(['place', 'folders', 'original', 'unplaced', 'unreadable', 'download'])
+      .enum(['place', 'folders', 'original', 'unplaced', 'unreadable', 'download', 'deleted'])
       .describe(
-        '`place`: a folder or a remote may belong to `project`. `folders`: a session worked in too many to check. `original`: a copy’s original is not known. `unplaced`: sessions of `source` ran in unknown folders. `unreadable`: the folder `place` could not be read. `download`: the file `place` was imported from a downloads folder.',
+        '`place`: a folder or a remote may belong to `project`. `folders`: a session worked in too many to check. `original`: a copy’s original is not known. `unplaced`: sessions of `source` ran in unknown folders. `unreadable`: the folder `place` could not be read. `download`: the file `place` was imported from a downloads folder. `deleted`: a copy’s original was deleted.',
       ),
     place: z.string().optional(),
     source: source.optional(),

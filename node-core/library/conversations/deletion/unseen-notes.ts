@@ -8,12 +8,14 @@ import { type EventType, erasedChunks, eventTypes, type PartOf } from '../../../
 import type { Change } from '../../../log/append.ts'
 import { chunkKeyRange } from '../../../log/chunk-place.ts'
 import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
-import type { AccountKeys } from '../../../ports/sealer.ts'
+import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { splitTextUpdate } from '../../../text/split.ts'
 import { textName } from '../../../text/update.ts'
 import { hexOf } from '../../../util/bytes.ts'
-import { mergeUpdates, noteName } from '../store/notes.ts'
+import { findRow } from '../store/load.ts'
+import { KEPT_NOTES, mergeUpdates, noteName, openNote } from '../store/notes.ts'
+import { conversationHash } from '../store/rows.ts'
 
 type NoteWrite = PartOf<'library.note-written'>
 
@@ -40,10 +42,40 @@ export async function keepUnseenNotes(
     if (keep)
       changes.push({
         type: 'library.note-written',
-        parts: splitTextUpdate(merged).map((update) => ({ note, target: null, update })),
+        parts: splitTextUpdate(merged).map((update) => ({ note, target: null, update, fromDeleted: true })),
       })
   }
   return changes
+}
+
+/** The local id that the kept notes belong to, if there are any. */
+export async function keptNotesHolder(
+  { reader, keysOf }: { reader: Reader; keysOf: KeysOf },
+  account: number,
+): Promise<number[]> {
+  const row = await findRow(reader, account, conversationHash(keysOf(account), KEPT_NOTES))
+  return row ? [row.id] : []
+}
+
+/** The copies are followed by their tombstones in one append, so only other such copies lie between them. */
+const selectUnmarked = `SELECT n.name, n.sealed, n.created, n.updated FROM note n
+  WHERE n.account = ? AND n.conversation = 0 AND n.deleted = 0 AND EXISTS (
+    SELECT 1 FROM said_chunk s JOIN chunk k ON k.account = s.account AND k.id = s.chunk
+    JOIN event e ON e.account = k.account AND e.position = k.position
+    JOIN event t ON t.account = e.account AND t.position > e.position AND t.position <= e.position + 20
+    WHERE s.account = n.account AND s.conversation = 0 AND s.name = n.name AND t.type = 'library.conversation-deleted'
+      AND t.device = e.device AND t.milliseconds <= e.milliseconds + 2)`
+
+/** Releases up to 0.8.0 keep such a note without `fromDeleted`. Returns the changes that add the mark. */
+export async function markEarlierKeptNotes(reader: Reader, account: number, keys: AccountKeys): Promise<Change[]> {
+  const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array; created: number; updated: number }>(selectUnmarked, [
+    account,
+  ])
+  return rows.map(({ name, sealed, created, updated }) => {
+    const { id: note, update: whole } = openNote(account, keys, name, sealed)
+    const parts = splitTextUpdate(whole).map((update) => ({ note, target: null, update, created, updated, fromDeleted: true }))
+    return { type: 'library.note-written', parts }
+  })
 }
 
 function hasOwnText(update: Uint8Array): boolean {

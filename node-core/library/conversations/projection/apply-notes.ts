@@ -3,7 +3,7 @@ import type { PartOf } from '../../../contract/events.ts'
 import { chunksByDigest } from '../../../log/digest-index.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { documentRoles } from '../../../ports/documents.ts'
-import { garbageCollect, mergeUpdates, noteName, openNote, sealNote, textIn } from '../store/notes.ts'
+import { garbageCollect, KEPT_NOTES, mergeUpdates, noteName, openNote, sealNote, textIn } from '../store/notes.ts'
 import { type ApplyContext, linkChunk } from './apply-context.ts'
 import { deleteChunks, markLeftover } from './clear.ts'
 import { NOTE_ORDINALS } from './note-ordinals.ts'
@@ -12,7 +12,7 @@ import { rowFor } from './target-row.ts'
 export async function applyNoteWritten(
   context: ApplyContext,
   part: StoredPart,
-  { note, target, update, edits, ...written }: PartOf<'library.note-written'>,
+  { note, target, update, edits, fromDeleted, ...written }: PartOf<'library.note-written'>,
 ): Promise<void> {
   const { tx, event, keys } = context
   const { account, time } = event
@@ -30,7 +30,9 @@ export async function applyNoteWritten(
     await linkChunk(context, 0, name, part.chunk)
     return
   }
-  const conversation = known?.conversation ?? (target ? await rowFor(context, target) : 0)
+  const isMoved = fromDeleted && !target && !known?.conversation
+  const holder = isMoved ? { conversation: KEPT_NOTES } : target
+  const conversation = (isMoved ? undefined : known?.conversation) ?? (holder ? await rowFor(context, holder) : 0)
   if (conversation === undefined) {
     await markLeftover(tx, account, part.chunk)
     return
@@ -43,7 +45,7 @@ export async function applyNoteWritten(
   const updated = Math.max(known?.updated ?? 0, Math.min(written.updated ?? time[0], time[0]))
   await tx.run(
     `INSERT INTO note (account, name, conversation, ordinal, created, updated, deleted, sealed) VALUES (?, ?, ?, ?, ?, ?, 0, ?)
-     ON CONFLICT (account, name) DO UPDATE SET ordinal = excluded.ordinal, created = excluded.created, updated = excluded.updated, sealed = excluded.sealed`,
+     ON CONFLICT (account, name) DO UPDATE SET conversation = excluded.conversation, ordinal = excluded.ordinal, created = excluded.created, updated = excluded.updated, sealed = excluded.sealed`,
     [
       account,
       name,
@@ -56,10 +58,17 @@ export async function applyNoteWritten(
         target: before?.target ?? target,
         update: merged,
         ...(current && { edits: current }),
+        ...((isMoved || before?.fromDeleted) && { fromDeleted: true }),
       }),
     ],
   )
-  if (known) await context.documents.remove(tx, account, conversation, [known.ordinal])
+  if (known) await context.documents.remove(tx, account, known.conversation, [known.ordinal])
+  if (known && isMoved)
+    await tx.run('UPDATE said_chunk SET conversation = ? WHERE account = ? AND conversation = 0 AND name = ?', [
+      conversation,
+      account,
+      name,
+    ])
   await context.documents.put(tx, account, [
     { conversation, ordinal, time: Math.floor(updated / 1000), role: documentRoles.note, text: textIn(merged) },
   ])

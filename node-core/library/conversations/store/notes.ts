@@ -19,7 +19,14 @@ export interface NoteState {
   update: Uint8Array
   /** Set if the note replaces its target's text. */
   edits?: { original: string }
+  fromDeleted?: true
 }
+
+/**
+ * The id of a conversation that never arrives. Its row holds the notes that outlived their own conversations, so that a scope can
+ * close those apart from the other standalone notes.
+ */
+export const KEPT_NOTES = new Uint8Array(16)
 
 const TEXT = textName
 const associatedData = (account: number, name: Uint8Array): string =>

@@ -80,7 +80,7 @@ async function notes(
     if (await reader.get('SELECT 1 FROM note WHERE account = ? AND name = ?', [account.id, noteName(keys, note)])) continue
     const target = whole ? targetOf(whole, one) : null
     const written = { ...timestampField('created', one.created), ...timestampField('updated', one.updated) }
-    const { edits } = one
+    const { edits, fromDeleted } = one
     const base = edits && editBase(note, edits.original)
     // Deterministic, so that two devices importing the same export produce identical updates.
     const updates = base
@@ -88,7 +88,14 @@ async function notes(
       : initialNoteUpdates(one.id, one.text)
     changes.push({
       type: 'library.note-written',
-      parts: updates.map((update) => ({ note, target, update, ...written, ...(edits && { edits }) })),
+      parts: updates.map((update) => ({
+        note,
+        target,
+        update,
+        ...written,
+        ...(edits && { edits }),
+        ...(fromDeleted && { fromDeleted }),
+      })),
     })
   }
   return changes

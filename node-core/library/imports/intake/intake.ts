@@ -207,6 +207,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       const name = conversationHash(keys, conversationIdFor(account.did, source, key))
       return (await hasDamage(reader, account.id, name)) && !(await context.find(name))?.deleted
     },
+    isDeleted: (source, key) => isDeleted({ source, key }),
     keepDeleted(source, key) {
       neverRestored.add(keyOf({ source, key }))
       return isDeleted({ source, key })

@@ -10,7 +10,7 @@ const ids = z.array(z.string()).default([])
 /** The picked and the removed units in the records of `social/sharing`, which this layer cannot import. Never written here. */
 const shareChoices = defineCollection({
   name: 'sharing.share',
-  source: 'none',
+  source: 'post',
   subject: 'none',
   merge: lastWriter,
   schema: z.object({ snapshot: z.object({ source: z.object({ items: ids, omit: ids }) }).optional() }),

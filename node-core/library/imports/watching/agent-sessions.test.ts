@@ -170,7 +170,7 @@ it('restores a deleted session that keeps growing only when the user imports it'
   await kit.grow(5000)
   await kit.grow(5000)
   expect(await messages()).toBe(0)
-  expect(await kit.imports()).toMatchObject([{ state: 'done', report: { warnings: [{ code: 'capture-deleted' }] } }])
+  expect(await kit.imports()).toMatchObject([{ state: 'done', report: { conversations: { deleted: 1 } } }])
   await kit.jobs.openPaths(store.account, 's1.jsonl', ['s1.jsonl'], { within: path })
   await kit.idle()
   expect(await messages()).toBe(6)

@@ -17,6 +17,7 @@ const messageSchema = z.object({
   tracked: z.boolean().optional(),
   /** Confirmations are recorded. Version 0.1.0 tracked only failures. */
   counted: z.boolean().optional(),
+  /** It only takes something back, and has no content. So it is retried for longer, and waits for no review, block or hold. */
   lasting: z.boolean().optional(),
   answers: z.array(z.object({ type: z.string(), body: anyBytes })).optional(),
 })

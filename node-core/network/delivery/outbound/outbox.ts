@@ -131,7 +131,9 @@ export function createOutbox(
     if (!message.to.includes(to) || !(await olderNodes.knows(account, to, message.type))) return 'delivered'
 
     const { id, type, time, body, answers } = message
-    if (type !== CARD_CHANGED && (await context.records(account).isUndecided())) return 'held'
+    // The news of a device's revocation must not wait for the decision about that device's changes either.
+    const isWithdrawal = message.lasting === true
+    if (!isWithdrawal && type !== CARD_CHANGED && (await context.records(account).isUndecided())) return 'held'
     const name = account + key + to
     const verdict = await check(account, to, message, use !== 'needed' || askedFor.has(name))
     if (verdict === 'drop') throw new VivimError('not-a-member')
@@ -142,7 +144,7 @@ export function createOutbox(
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
-      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose }
+      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose, isWithdrawal }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
       if (mailed) mailedAt.set(name, clock.now())
       return mailed && !message.optional ? 'on-its-way' : 'delivered'

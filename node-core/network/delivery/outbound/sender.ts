@@ -44,6 +44,7 @@ interface Route {
   mailbox: boolean | 'only'
   ahead?: Ahead | undefined
   purpose?: Purpose | undefined
+  isWithdrawal?: boolean
 }
 interface Sent {
   /** A mailbox took the message, not its recipient. */
@@ -135,7 +136,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
 
   const viaAnyRoute: Sender['transmit'] = async (account, to, payload, signal, route = { mailbox: !payload.replyKey }) => {
     await deps.role.ownMailRead(account)
-    await gate.filter({ account, peer: to, direction: 'out', type: payload.type })
+    await gate.filter({ account, peer: to, direction: 'out', type: payload.type, isWithdrawal: route.isWithdrawal })
     if (!isDid(to)) return viaBridge(account, to, payload, signal)
     if (await contacts.isLocal(account, to))
       return { reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }

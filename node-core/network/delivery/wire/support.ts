@@ -15,6 +15,8 @@ export const supportedHere = [
   'missed-calls',
   /** Keeps and compares a circle's pinned posts. */
   'pins',
+  /** Takes the deletion of a chat message outside the chat's encryption, which a block does not stop. */
+  'chat-delete',
 ] as const
 export type Addition = (typeof supportedHere)[number]
 

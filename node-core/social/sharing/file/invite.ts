@@ -18,7 +18,7 @@ import { blobIdOf } from '../../../crypto/blob-id.ts'
 import { type FilePost, filePost, readShareFile } from '../../../library/share-file/index.ts'
 import { defineStatement, inviterIn } from '../../../network/delivery/index.ts'
 import { readAtMost } from '../../../util/bytes.ts'
-import { loadAccess, postOf, stateOf } from '../access.ts'
+import { loadAccess, postOf, requireApplied, stateOf } from '../access.ts'
 import { excerptOf } from '../content/excerpt.ts'
 import type { SharingDeps } from '../deps.ts'
 import { postIdOf } from '../messages.ts'
@@ -48,6 +48,7 @@ export async function writeInviteFile(
   const id = await deps.invites.shareOf(account, link)
   const access = id ? await loadAccess(deps, account, id) : undefined
   if (!id || !access?.share.snapshot) throw new VivimError('not-found', 'The invite leads to no share.')
+  requireApplied(access.share)
   const { key, policy, snapshot } = access.share
   if (stateOf(access) !== 'active' || policy.maxViews !== null || !policy.permissions.view)
     throw new VivimError('conflict', 'A file cannot wait for consent or a start time, or count views. Send the link instead.')

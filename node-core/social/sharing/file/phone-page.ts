@@ -3,7 +3,7 @@
 import type { Did } from '../../../contract/ids.ts'
 import { cardOf } from '../../../contract/social/card.ts'
 import { isImage } from '../../../render/job.ts'
-import { loadAccess, stateOf } from '../access.ts'
+import { loadAccess, requireApplied, stateOf } from '../access.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
 import type { PhoneShare } from '../types.ts'
@@ -17,6 +17,7 @@ export async function phoneShareOf(
 ): Promise<PhoneShare | undefined> {
   const access = await loadAccess(deps, account, id)
   if (!access?.share.snapshot || stateOf(access) !== 'active') return undefined
+  requireApplied(access.share)
   const { policy, snapshot, stakeholders, created } = access.share
   if (policy.maxViews !== null || !policy.permissions.view) return undefined
   return {

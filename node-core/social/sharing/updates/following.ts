@@ -153,7 +153,8 @@ export function createFollower(
       else if (isVivimError(error, 'private-conversation')) await note(account, id, 'delete')
       else if (isVivimError(error, 'not-found')) await note(account, id, { ended: 'gone', waiting: null })
       // After a conflict with the user's own edit, that edit's commit starts the next comparison.
-      else if (!isVivimError(error, 'conflict') && !tasks.signal.aborted) context.failed('following a conversation')(error)
+      else if (!isVivimError(error, 'conflict') && !isVivimError(error, 'unavailable') && !tasks.signal.aborted)
+        context.failed('following a conversation')(error)
     }
   }
 
@@ -185,7 +186,7 @@ export function createFollower(
   async function list(account: Did): Promise<Following[]> {
     const items: Following[] = []
     for (const { key: id, value } of await records(account).all(followedShares)) {
-      const access = await loadAccess(deps, account, id)
+      const access = await loadAccess(deps, account, id, { forOwner: true })
       const { node: _node, ...state } = value
       const ended = state.ended ?? (clock.now() - state.changed >= QUIET_MS ? 'quiet' : null)
       if (access?.share.snapshot && stateOf(access) !== 'expired')

@@ -27,6 +27,7 @@ export function createUpdates(
   const follower = createFollower(deps, open, send)
 
   async function find(account: Did, id: string): Promise<StoredShare> {
+    await deps.applyRestrictions(account, id)
     const share = await records(account).get(shares, id)
     if (!share) throw new VivimError('not-found')
     return share

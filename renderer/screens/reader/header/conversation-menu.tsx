@@ -28,15 +28,13 @@ import { useClient } from '../../../app/client-context.tsx'
 import { useCommands } from '../../../app/commands/command-registry.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { isMac } from '../../../app/shell/is-mac.ts'
+import { ConfirmDeletion } from '../../../components/deleting/confirm-deletion.tsx'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { useWindowKey } from '../../../components/hooks/use-window-key.ts'
 import { errorText } from '../../../components/notice.tsx'
 import { ActionMenu } from '../../../components/overlays/action-menu.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { type ProjectAction, ProjectDialog } from '../../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../../components/save-file.ts'
-import { LiveShares } from '../../../components/social/live-shares.tsx'
-import { UpgradeCopy } from '../../../components/upgrade-copy.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { useProjectsApply } from '../../../queries/applies.ts'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../../queries/library/conversation.ts'
@@ -165,20 +163,13 @@ export function ConversationMenu(props: {
         />
       )}
       {dialog === 'delete' && (
-        <Confirm
-          title={text('reader.delete.title')}
-          action={text('reader.delete.confirm')}
-          danger
+        <ConfirmDeletion
+          conversations={[{ id, title }]}
           busy={remove.isPending}
+          error={remove.error}
           confirm={() => remove.mutate(undefined, { onSuccess: () => navigate('/', { replace: true }) })}
           close={close}
-        >
-          <p>{text('reader.delete.text', { title })}</p>
-          <p>{text('reader.delete.again')}</p>
-          <UpgradeCopy />
-          <LiveShares conversations={[conversation.id]} />
-          {remove.error && <p role="alert">{errorText(remove.error, text)}</p>}
-        </Confirm>
+        />
       )}
     </div>
   )

@@ -4,6 +4,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { PageSection } from '../../../components/parts.tsx'
+import { WaitingChanges } from '../../../components/waiting-changes.tsx'
 import { type ExportChoice, useExport } from '../../../queries/library/export.ts'
 import { useStatus } from '../../../queries/status.ts'
 import { Saving } from '../saving.tsx'
@@ -25,6 +26,7 @@ export function ExportPart() {
           <p>{text('settings.export.incomplete')}</p>
         </Notice>
       )}
+      <WaitingChanges />
       {choice && <ExportChoices choice={choice} change={setChoice} />}
       <Saving currentState={currentState}>
         <Button kind="primary" onClick={begin}>

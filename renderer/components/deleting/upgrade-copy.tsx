@@ -1,10 +1,10 @@
 /** Says that the copy from an update still holds deleted conversations, and offers to remove it. */
 import { useIntl } from 'react-intl'
-import { upgradeCopies } from '../../node-core/contract/api/upgrade-copies.ts'
-import { useText } from '../app/language/language.tsx'
-import { useRead, useWrite } from '../queries/api.ts'
-import { Button } from './button.tsx'
-import { ErrorNotice } from './notice.tsx'
+import { upgradeCopies } from '../../../node-core/contract/api/upgrade-copies.ts'
+import { useText } from '../../app/language/language.tsx'
+import { useRead, useWrite } from '../../queries/api.ts'
+import { Button } from '../button.tsx'
+import { ErrorNotice } from '../notice.tsx'
 
 export function UpgradeCopy() {
   const text = useText()

@@ -1,14 +1,14 @@
 /** How a collection or a cache declares which of the account's conversations the text in its values comes from. */
 
-/** The conversations that a copy's text comes from. Undefined if they are unknown, which closes the copy to tokens. */
-export type Sources = readonly string[] | undefined
+import type { Did } from '../contract/ids.ts'
+import type { Sources } from '../contract/scope.ts'
 
-/** For values that hold text copied from conversations. A token reads one only if `Visible.openCopies` allows its sources. */
-export interface CopyRule<T> {
+/** For values that hold text copied from conversations. A token reads one only if `Visible.openCopies` allows it. */
+interface CopyRule<T> {
   /** Empty for a value that copies nothing. */
-  conversations(value: T): Sources
+  conversations(value: T, account: Did): Sources
   /**
-   * The value without the text that must go when a source is deleted, or the value itself if it has none. `sweep.ts` applies it.
+   * The value without the text that must go when a source is deleted, or the value itself if it has none. `sources/sweep.ts` applies it.
    * Text that was sent to someone, or that may be the user's own work, stays until the user revokes or discards it.
    */
   withoutText?(value: T): T

@@ -1,0 +1,2 @@
+/** Saving single conversations from links, pastes and the browser extension. */
+export type { OwnerCall } from './link-copies.ts'

@@ -1,0 +1,39 @@
+/** Takes the names of deleted conversations out of the list of imports. A chat that came as one file often gave it its title. */
+import { isDeepStrictEqual } from 'node:util'
+import { deletedName } from '../../contract/api/library/imports.ts'
+import { hexOf } from '../../util/bytes.ts'
+import type { ImportJobsDeps } from './job.ts'
+import { type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
+
+const selectLeft = 'SELECT import, count(*) AS items FROM import_item WHERE account = ? GROUP BY import'
+
+/** It is not known which file or warning was about a deleted conversation, so all that could be are dropped. */
+function withoutNames(record: ImportRecord, left: number): ImportRecord {
+  const { report, paths } = record
+  if (!report) return record
+  const { imported, updated, unchanged, unreadable } = report.conversations
+  if (left >= imported + updated + unchanged + report.documents) return record
+  const isOneExport = left > 0 && paths.length <= 1
+  const name = isOneExport ? record.name : left > 0 ? `${paths.length} files` : deletedName
+  const warnings = report.warnings
+    .filter(({ params = {} }) => Object.values(params).every((value) => typeof value === 'number'))
+    .map((warning) => ({ ...warning, ref: '' }))
+  const conversations = { ...report.conversations, unreadable: left > 0 ? unreadable : [] }
+  return { ...record, name, paths: isOneExport ? paths : [], report: { ...report, name, warnings, conversations } }
+}
+
+export async function forgetDeleted(
+  { reader, keysOf, write, privateImports }: Pick<ImportJobsDeps, 'reader' | 'keysOf' | 'write' | 'privateImports'>,
+  account: ImportOwner,
+): Promise<void> {
+  const keys = keysOf(account.id)
+  const records = await importsIn(reader, account.id, keys, ['done', 'undone', 'erased'])
+  const rows = await reader.all<{ import: Uint8Array; items: number }>(selectLeft, [account.id])
+  const left = new Map(rows.map((row) => [hexOf(row.import), row.items]))
+  for (const record of records) {
+    const cleaned = withoutNames(record, left.get(hexOf(record.id)) ?? 0)
+    if (isDeepStrictEqual(cleaned, record)) continue
+    if (record.download) await privateImports.renameDownload(account, record.id, cleaned.name)
+    await write([putQuery(account.id, keys, cleaned)])
+  }
+}

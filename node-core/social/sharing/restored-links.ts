@@ -1,0 +1,53 @@
+/** The links that a restore brought back, which the user may have revoked after the backup. */
+import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers, Output } from '../../contract/method.ts'
+import { restoredLinkStates } from '../reconcile/index.ts'
+import type { SharingDeps } from './deps.ts'
+import { type StoredShare, shares, titleOf } from './store.ts'
+
+type Restore = { backup: number; links: number }
+
+const uncheckedRestore = ({ context }: SharingDeps, account: Did): Promise<Restore | undefined> =>
+  context.reader.get<Restore>(`SELECT backup, links FROM restored WHERE account = ? AND links <> ${restoredLinkStates.checked}`, [
+    context.accountOf(account).id,
+  ])
+
+/** Whether a share's link stays closed until the user has checked it. */
+export async function awaitsCheck(deps: SharingDeps, account: Did, { created }: StoredShare): Promise<boolean> {
+  const restore = await uncheckedRestore(deps, account)
+  return restore?.links === restoredLinkStates.closed && created <= restore.backup
+}
+
+/** `isHosted`: the link is on a link host, where a deleted upload stays deleted. */
+export function restoredLinkHandlers(
+  deps: SharingDeps,
+  isHosted: (account: Did, id: string) => Promise<boolean>,
+): Handlers<typeof restoredLinks> {
+  const { accountOf, changes, clock, problems, records, writer } = deps.context
+
+  async function list(account: Did): Promise<Output<(typeof restoredLinks)['shares.restored-links']>> {
+    const restore = await uncheckedRestore(deps, account)
+    const items = []
+    for (const { value: share } of restore ? await records(account).all(shares) : []) {
+      const { id, created, snapshot, draft, policy } = share
+      const isLive = snapshot && !draft && policy.link && (policy.expires ?? Infinity) > clock.now()
+      if (isLive && created <= (restore?.backup ?? 0) && !(await isHosted(account, id)))
+        items.push({ id, created, title: titleOf(share) ?? null })
+    }
+    return { items, next: null, closed: restore?.links === restoredLinkStates.closed }
+  }
+  problems.derive(async (account) =>
+    (await list(account)).items.map(({ id, title }) => ({ kind: 'links-restored', subject: title ?? id })),
+  )
+
+  return {
+    'shares.restored-links': (_, { account }) => list(account),
+    async 'shares.keep-links'(_, { account }) {
+      const sql = `UPDATE restored SET links = ${restoredLinkStates.checked} WHERE account = ?`
+      await writer.execute([{ sql, parameters: [accountOf(account).id] }])
+      changes.announce(account, [{ kind: 'account' }])
+      return {}
+    },
+  }
+}

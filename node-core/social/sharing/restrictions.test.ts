@@ -1,0 +1,49 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { commonContents, unitedSource } from './restrictions.ts'
+
+const some = fc.option(fc.subarray(['a', 'b', 'c', 'd']), { nil: undefined })
+const flag = fc.option(fc.boolean(), { nil: undefined })
+const source = fc.record({ redact: some, keep: some, omit: some, include: some, attachments: flag, hidePersonal: flag })
+const options = { seed: 1, numRuns: 200 }
+
+it('unites what two versions hide, and keeps only what both kept', () => {
+  fc.assert(
+    fc.property(source, source, (own, other) => {
+      const merged = unitedSource(own as never, { source: other, texts: [], selects: true } as never)
+      for (const one of [own, other]) {
+        for (const list of ['redact', 'omit'] as const)
+          expect(merged[list] ?? []).toEqual(expect.arrayContaining(one[list] ?? []))
+        for (const list of ['keep', 'include'] as const)
+          expect(one[list] ?? []).toEqual(expect.arrayContaining(merged[list] ?? []))
+        if (one.attachments === false) expect(merged.attachments).toBe(false)
+        if (one.hidePersonal) expect(merged.hidePersonal).toBe(true)
+      }
+    }),
+    options,
+  )
+})
+
+it('keeps exactly the units and files that both versions have', () => {
+  const numbers = fc.subarray([0, 1, 2, 3, 4, 5, 6, 7])
+  /** Every third unit is a file. */
+  function contentsOf(kept: number[]) {
+    const files = kept.filter((n) => n % 3 === 0)
+    const units = kept.map((n) => ({
+      role: 'user',
+      kind: 'prose',
+      text: `${n}`,
+      ...(n % 3 === 0 && { attachment: files.indexOf(n) }),
+    }))
+    return {
+      content: { units, attachments: files.map((n) => ({ name: `${n}` })) },
+      files: files.map((n) => Uint8Array.of(n)),
+    } as never
+  }
+  fc.assert(
+    fc.property(numbers, numbers, (own, other) => {
+      expect(commonContents(contentsOf(own), contentsOf(other))).toEqual(contentsOf(own.filter((n) => other.includes(n))))
+    }),
+    options,
+  )
+})

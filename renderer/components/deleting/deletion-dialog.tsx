@@ -1,0 +1,129 @@
+/** Asks before conversations are deleted. It lists their copies, and removes those that the user ticks. */
+import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { deleting, type Remains } from '../../../node-core/contract/api/library/deleting.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { useSnapshot } from '../../queries/api.ts'
+import { useDelete } from '../../queries/library/conversations.ts'
+import { ErrorNotice } from '../notice.tsx'
+import ConfirmDialog from '../overlays/confirm-dialog.tsx'
+import { useToast } from '../overlays/toasts.tsx'
+import { Checkbox } from '../social/controls.tsx'
+import css from './deletion-dialog.module.css'
+import { UpgradeCopy } from './upgrade-copy.tsx'
+
+interface DeletionProps {
+  readonly conversations: readonly { readonly id: ConversationId; readonly title: string | null | undefined }[]
+  readonly busy?: boolean
+  readonly error?: unknown
+  /** Deletes the conversations themselves. */
+  readonly confirm: () => void
+  readonly close: () => void
+}
+
+export default function DeletionDialog({ conversations, busy, error, confirm, close }: DeletionProps) {
+  const text = useText()
+  const { formatList } = useIntl()
+  const { call } = useClient()
+  const toast = useToast()
+  const { mutateAsync: remove } = useDelete()
+  const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set())
+  const tickedOf = <Id extends string>(items: readonly { id: Id }[] = []): Id[] =>
+    items.flatMap(({ id }) => (ticked.has(id) ? id : []))
+  const ids = conversations.map(({ id }) => id)
+  const own = useSnapshot('deletion', deleting['conversations.remains'], { conversations: ids })
+  const copies = tickedOf(own.data?.conversations)
+  // A copy that is deleted too can have shares of its own.
+  const all = useSnapshot(
+    'deletion',
+    deleting['conversations.remains'],
+    { conversations: [...ids, ...copies] },
+    { keepPrevious: true },
+  )
+
+  const removing = useMutation({
+    async mutationFn() {
+      const hosts = new Set<string>()
+      for (const share of tickedOf(all.data?.drafts)) await call(shares['shares.revoke'], { share })
+      for (const share of tickedOf(all.data?.shares)) {
+        await call(shares['shares.revoke'], { share })
+        const { hostedLink } = await call(shares['shares.get'], { share })
+        for (const url of hostedLink?.deletingFrom ?? []) hosts.add(new URL(url).host)
+      }
+      if (hosts.size > 0)
+        toast({
+          words: text('links.deleting', { host: formatList([...hosts]) }),
+          link: { to: '/shares', words: text('social.nav.shares') },
+        })
+      for (const copy of copies) await remove(copy)
+    },
+    onSuccess: confirm,
+  })
+  const count = conversations.length
+  const failure = error ?? removing.error ?? all.error
+  const list = { ticked, setTicked }
+  return (
+    <ConfirmDialog
+      title={count === 1 ? text('library.delete.title') : text('library.bulk.delete', { count })}
+      action={text('library.delete.action')}
+      danger
+      busy={busy || removing.isPending || all.isFetching}
+      confirm={() => removing.mutate()}
+      close={close}
+    >
+      {count === 1 && (
+        <p dir="auto">
+          <strong>{conversations[0]?.title || text('library.untitled')}</strong>
+        </p>
+      )}
+      <p>{text('library.delete.text')}</p>
+      <Copies kind="conversations" items={own.data?.conversations} {...list} />
+      <Copies kind="shares" items={all.data?.shares} {...list} />
+      <Copies kind="drafts" items={all.data?.drafts} {...list} />
+      {!!all.data?.messages && <p>{text('library.delete.messages', { count: all.data.messages })}</p>}
+      <p>{text('library.delete.backups')}</p>
+      <UpgradeCopy />
+      {!!failure && <ErrorNotice error={failure} />}
+    </ConfirmDialog>
+  )
+}
+
+interface CopiesProps {
+  readonly kind: Exclude<keyof Remains, 'messages'>
+  readonly items: readonly { id: string; title: string | null }[] | undefined
+  readonly ticked: ReadonlySet<string>
+  readonly setTicked: (ticked: ReadonlySet<string>) => void
+}
+
+function Copies({ kind, items = [], ticked, setTicked }: CopiesProps) {
+  const text = useText()
+  const box = (label: string, ids: readonly string[]) => (
+    <Checkbox
+      key={ids.join()}
+      label={label}
+      checked={ids.every((id) => ticked.has(id))}
+      onChange={({ target }) =>
+        setTicked(new Set(target.checked ? [...ticked, ...ids] : [...ticked].filter((id) => !ids.includes(id))))
+      }
+    />
+  )
+  if (items.length === 0) return null
+  return (
+    <fieldset className={css.copies}>
+      <legend>{text(`library.delete.${kind}`)}</legend>
+      <div>
+        {items.length > 2 &&
+          box(
+            text('library.delete.all', { count: items.length }),
+            items.map(({ id }) => id),
+          )}
+        {items.map(({ id, title }) => box(shownTitle(title ?? '') || text('library.untitled'), [id]))}
+      </div>
+    </fieldset>
+  )
+}

@@ -1,0 +1,40 @@
+/** Asks about the links that a restore brought back. */
+import { Link } from 'wouter'
+import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
+import { useText } from '../../app/language/language.tsx'
+import { useRead } from '../../queries/api.ts'
+import { PageSection } from '../parts.tsx'
+import { ActionButton } from './controls.tsx'
+import css from './social.module.css'
+
+export function RestoredLinks() {
+  const text = useText()
+  const { data } = useRead(restoredLinks['shares.restored-links'], {})
+  if (!data?.items.length) return null
+  return (
+    <PageSection title={text('restore.links')}>
+      <p>{text(data.closed ? 'restore.links.closed' : 'restore.links.open')}</p>
+      {data.items.map(({ id, title }) => (
+        <div key={id} className={css.row}>
+          <ActionButton
+            label={text('social.shares.revoke')}
+            warning={text('social.share.revoking')}
+            action={(call) => call(shares['shares.revoke'], { share: id })}
+          />
+          <Link href={`/shares/${id}`}>
+            <bdi>{shownTitle(title ?? '') || text('social.post')}</bdi>
+          </Link>
+        </div>
+      ))}
+      <div>
+        <ActionButton
+          kind="primary"
+          label={text('restore.links.keep')}
+          action={(call) => call(restoredLinks['shares.keep-links'], {})}
+        />
+      </div>
+    </PageSection>
+  )
+}

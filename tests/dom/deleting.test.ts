@@ -1,0 +1,58 @@
+/** The dialog that deletes a conversation, an import that leaves it out, and the links after a restore. */
+import { afterAll, expect, it } from 'vitest'
+import { hides, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { axeFindings } from '../kit/dom/axe.ts'
+import { soon, until } from '../kit/mail/nodes.ts'
+import { backUp } from '../kit/nodes/restores.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { plantedChat } from '../kit/social/planted-chat.ts'
+
+const ada = await socialNode({ handle: 'ada' })
+afterAll(() => ada.close())
+const exists = (conversation: never) => ada.call('conversations.get', { conversation }).then(Boolean, () => false)
+
+it('removes the copies that the user ticks, and no others', async () => {
+  const planted = plantedChat('yak')
+  const copy = await planted.saveLink(ada)
+  const { conversation } = await planted.importInto(ada)
+  await until(async () => (await ada.call('conversations.get', { conversation: copy })).archived)
+  const share = async (title: string, more: object) =>
+    (await ada.call('shares.create', { title, items: [conversation], ...more })).id
+  const [revoked, kept] = [await share('First', { policy: { link: true } }), await share('Second', { policy: { link: true } })]
+  await share('Unsent', { draft: true })
+
+  await openApp(ada, `/c/${conversation}`)
+  await press('Conversation options')
+  await press(/^Delete/)
+  const dialog = await screen.findByRole('alertdialog')
+  for (const name of ['First', 'Unsent', /^How do I keep/])
+    await user.click(await within(dialog).findByRole('checkbox', { name }))
+  expect(await axeFindings(dialog)).toEqual([])
+  await press('Delete permanently', dialog)
+  await soon(() => exists(conversation as never)).toBe(false)
+  expect(await exists(copy as never)).toBe(false)
+  expect((await ada.call('shares.list', {})).items).toMatchObject([
+    { id: kept, state: 'active' },
+    { id: revoked, state: 'revoked' },
+  ])
+})
+
+it('says that an import left a deleted conversation out, and brings it back from the same file', async () => {
+  const planted = plantedChat('gnu')
+  const { conversation } = await planted.importInto(ada)
+  await ada.call('conversations.delete', { conversation })
+  await openApp(ada, `/import/${(await planted.importInto(ada, true)).run}`)
+  await shows('1 conversation that you had deleted was left out.')
+  await press('Bring it back')
+  await user.upload(document.querySelector('input[data-kind=files]') as HTMLElement, new File([planted.exported], 'chat.json'))
+  await soon(() => exists(conversation as never)).toBe(true)
+})
+
+it('asks about the links that a restore brought back', async () => {
+  await using backup = await backUp(ada)
+  await backup.restore({ closesLinks: true })
+  await openApp(ada, '/restore/finish')
+  await shows(/closed for now.*Second/)
+  await press('Let the remaining links open')
+  await hides('Links from the backup')
+})
