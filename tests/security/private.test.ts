@@ -228,7 +228,17 @@ describe('every method, stream and tool in the contract', () => {
     `${unknown}${hidden.unit.slice(26).replace(/-\d+$/, '')}`,
     ...otherValues,
   ]
-  const otherValues = ['plan', '👍', 1, true, {}, null, 'a'.repeat(22), `bafkrei${'a'.repeat(52)}`, `did:key:z6Mk${'a'.repeat(44)}`]
+  const otherValues = [
+    'plan',
+    '👍',
+    1,
+    true,
+    {},
+    null,
+    'a'.repeat(22),
+    `bafkrei${'a'.repeat(52)}`,
+    `did:key:z6Mk${'a'.repeat(44)}`,
+  ]
 
   it('gives a token nothing private, and treats a private id as an unknown one', async () => {
     const ownerSees = () =>

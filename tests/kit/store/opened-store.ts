@@ -2,7 +2,7 @@
  * Decrypts every encrypted column of a store with its keys, to test which data remains. Authentication is skipped, so
  * anything that decrypts is shown.
  */
-import type { Keychain } from '../../../node-core/ports/keychain.ts'
+
 import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,6 +14,7 @@ import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../../node-core/adapters/keychain-file/keychain.ts'
 import { did as didType } from '../../../node-core/contract/api/fields.ts'
 import { passphraseBytes } from '../../../node-core/crypto/passphrase.ts'
+import type { Keychain } from '../../../node-core/ports/keychain.ts'
 
 export interface OpenedCell {
   readonly table: string
