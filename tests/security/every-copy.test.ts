@@ -218,7 +218,7 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
     const [one, other] = shuffled([desktop, laptop], 1) as [SocialNode, SocialNode]
     await one.call('projects.set-private', { conversations: [conversation], private: true })
     await sync()
-    expect(await leaksToTokens(other, planted, used)).toEqual([])
+    expect.soft(await leaksToTokens(other, planted, used)).toEqual([])
     await apart({
       desktop: () => desktop.call('conversations.delete', { conversation }),
       laptop: () => laptop.call('notes.create', { target: conversation, text: `Order a ${planted.word.answer}.` }),
@@ -262,7 +262,7 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
     const { conversation } = await useEverywhere(planted, 4)
     await using earlier = await backUp(desktop)
     const remains = await laptop.call('conversations.remains', { conversations: [conversation] })
-    expect(remains).toMatchObject({ messages: 1, drafts: [{}], conversations: [{}, {}] })
+    expect.soft(remains).toMatchObject({ messages: 1, drafts: [{}], conversations: [{}, {}] })
     const stored = await desktop.context.records(desktop.did).getMany(
       shares,
       remains.shares.map(({ id }) => id),

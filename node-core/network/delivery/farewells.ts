@@ -17,7 +17,7 @@ import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
 import { isFinal } from './outbound/failures.ts'
 import { type Message, outboxMessages } from './outbound/outbox-records.ts'
-import type { Transport } from './types.ts'
+import type { LastTask, Transport } from './types.ts'
 import { type Card, parseCard } from './wire/card.ts'
 import { anyBytes, fromCbor, toCbor } from './wire/encoding.ts'
 import { MAX_ENVELOPE_AGE_MS, sealEnvelope } from './wire/envelope.ts'
@@ -34,15 +34,6 @@ const farewell = z.union([
   z.object({ card: anyBytes, envelopes: z.array(anyBytes) }),
   z.object({ type: z.string(), value: z.unknown() }),
 ])
-
-/** A withdrawal that is not a message, such as the deletion of an upload. `retry` returns true once it is confirmed. */
-export interface LastTask<T> {
-  readonly type: string
-  readonly schema: z.ZodType<T>
-  /** Asked while the account is still open. */
-  unconfirmed(account: Did): Promise<T[]>
-  retry(value: T): Promise<boolean>
-}
 
 interface FarewellDeps {
   identities: Pick<Identities, 'signer'>

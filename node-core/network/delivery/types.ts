@@ -1,12 +1,12 @@
 /** The interface of delivery: for features, for transports, and for the ActivityPub bridge. */
 
 import type { IncomingHttpHeaders } from 'node:http'
+import type { z } from 'zod'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { OwnComputers, RevocationNotices } from './computer-types.ts'
-import type { LastTask } from './farewells.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, Audience, ExpectedRequest, Incoming, Kind, MessageKind, RequestKind } from './wire/message.ts'
 import type { Witness } from './witness.ts'
@@ -402,4 +402,13 @@ export interface TransportHost extends RevocationNotices, Delivery, OwnComputers
   setMode(mode: NetworkMode): void
   /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */
   setPublicUrl(url: string | undefined, use?: { withProfile: boolean }): void
+}
+
+/** A withdrawal that is not a message, such as the deletion of an upload. `retry` returns true once it is confirmed. */
+export interface LastTask<T> {
+  readonly type: string
+  readonly schema: z.ZodType<T>
+  /** Asked while the account is still open. */
+  unconfirmed(account: Did): Promise<T[]>
+  retry(value: T): Promise<boolean>
 }

@@ -21,7 +21,6 @@ import type { Announcer } from './events.ts'
 import type { IncompleteShares } from './incomplete.ts'
 import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
-import type { ApplyRestrictions } from './unapplied.ts'
 import type { Additions } from './updates/additions.ts'
 import type { Unchanged } from './updates/unchanged.ts'
 
@@ -85,6 +84,9 @@ export interface SharingServices {
   invites: Pick<Invites, 'accept' | 'create' | 'findFor' | 'onShare' | 'phoneLinkOf' | 'revokeFor' | 'shareOf'>
   invite: Handlers<Api>['delivery.invite']
 }
+
+/** If it fails, the share stays held, and the list of problems names it. Without `id`, it retries those that waited for a file. */
+export type ApplyRestrictions = (account: Did, id?: string) => Promise<void>
 
 /** Shared by the modules of this feature. */
 export interface SharingDeps extends SharingServices {

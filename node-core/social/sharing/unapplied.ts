@@ -11,16 +11,13 @@ import { everything } from '../../contract/owner-scope.ts'
 import { checksFor } from './content/check.ts'
 import { type Composed, recompose } from './content/compose.ts'
 import type { AccountCall } from './content/select.ts'
-import type { SharingDeps } from './deps.ts'
+import type { ApplyRestrictions, SharingDeps } from './deps.ts'
 import { snapshotOf } from './editor.ts'
 import { needsPackage } from './packages.ts'
 import { markDue } from './publisher.ts'
 import { type Contents, commonContents, unitedSource } from './restrictions.ts'
 import { type Snapshot, type StoredShare, shares, titleOf, type Unapplied } from './store.ts'
 import { compareUnits, revealedBy } from './updates/compare.ts'
-
-/** If it fails, the share stays held, and the list of problems names it. Without `id`, it retries those that waited for a file. */
-export type ApplyRestrictions = (account: Did, id?: string) => Promise<void>
 
 export function createApplyRestrictions(deps: SharingDeps, signal: AbortSignal): ApplyRestrictions {
   const { records, problems } = deps.context
