@@ -1,5 +1,6 @@
 /** TeX as MathML, which needs no script, stylesheet or font file. */
 import katex from 'katex'
+import 'katex/contrib/mhchem'
 import { attempt } from '../contract/attempt.ts'
 import { LONGEST_FORMULA, texOptions } from '../view/markdown/tex.ts'
 

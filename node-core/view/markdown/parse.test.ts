@@ -27,6 +27,7 @@ describe('Markdown as models write it', () => {
     ['これは**「大事」**です。~~旧（古）~~新', 'これはstrong(「大事」)です。delete(旧（古）)新'],
     ['**Note:**read it, and **soon ** too', 'strong(Note:)read it, and strong(soon ) too'],
     ['Then **Water it `daily`', 'Then strong(Water it inlineCode(daily))'],
+    ['## **config is saved, and', 'heading(strong(config is saved, and))'],
     ['## Last step**', 'heading(Last step)'],
     ['2~3일, 18~24도, ~5 or ~6', '2~3일, 18~24도, ~5 or ~6'],
     ['반지름 $r$이면 $ \\pi $', '반지름 inlineMath(r)이면 inlineMath(\\pi)'],

@@ -6,6 +6,8 @@ import type { Parent, PhrasingContent, RootContent, Text } from 'mdast'
 
 const opening = /(?<![^\s“‘"(])\*\*(?=[\p{Lu}\p{Lo}\d“‘]|["(]\p{L})/u
 const closing = /(?<=[\p{Lo}’”)]\p{Lo}|[\p{L}\p{N}\p{So}][.!?)”’"]{1,3})\*\*(?![*A-Za-z\d])|(?<=\p{Lo})\*\*$/u
+/** A heading that begins or ends with the mark is not about code. */
+const openingInHeading = new RegExp(String.raw`${opening.source}|(?<=^\P{L}{0,9})\*\*(?=\p{L}\S* \S+ )`, 'u')
 const closingInHeading = new RegExp(String.raw`${closing.source}|(?<=\p{L})\*\*$`, 'u')
 
 /** The text before and after the node's only `**`, if `pattern` finds it. `next` is the node that follows. */
@@ -24,12 +26,12 @@ function splitAt(node: Text, pattern: RegExp, source: string, next: RootContent 
 
 /** Returns the parent's new children. */
 export function withoutUnpairedBold({ type, children: nodes }: Parent, source: string): RootContent[] {
-  const dropped = type === 'heading' ? closingInHeading : closing
+  const [opens, dropped] = type === 'heading' ? [openingInHeading, closingInHeading] : [opening, closing]
   const done: RootContent[] = []
   let bold: PhrasingContent[] | undefined
   for (const [at, node] of nodes.entries()) {
     const isMarked = node.type === 'text' && node.value.includes('**')
-    const opened = isMarked ? splitAt(node, opening, source, nodes[at + 1]) : undefined
+    const opened = isMarked ? splitAt(node, opens, source, nodes[at + 1]) : undefined
     const halves = opened ?? (isMarked ? splitAt(node, dropped, source, undefined) : undefined)
     const [start, end] = [opened?.[1].position?.start, nodes.at(-1)?.position?.end]
     if (opened && !bold) {
