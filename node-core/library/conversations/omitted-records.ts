@@ -3,7 +3,7 @@
  * mid-2026. Such a copy gives the next message an earlier parent, which would turn the records into a branch. Pure.
  * Invariant: the result depends only on the merged state, so it is the same in any order of imports and after an undo.
  */
-import type { ConversationState } from './rules.ts'
+import type { Source } from '../../contract/content.ts'
 import type { TreeEntry } from './store/tree-block.ts'
 
 type Parent = TreeEntry['parent']
@@ -15,18 +15,26 @@ type Parent = TreeEntry['parent']
 export type Parents = Record<string, Parent[]>
 export const END = 'end'
 
+/** The part of a conversation's merged state that this rule needs. */
+interface Tree {
+  source: Source
+  registers: { current?: [id: string, contribution: number] }
+  entries: TreeEntry[]
+  parents?: Parents | undefined
+}
+
 /** Other sources let people delete one message, which looks the same as an omission. */
-const omitsRecords = ({ source }: ConversationState): boolean => source === 'chatgpt'
+const omitsRecords = ({ source }: Tree): boolean => source === 'chatgpt'
 
 /** Notes that two versions of a message differ in their parent. */
-export function noteParents(state: ConversationState, id: string, one: Parent, other: Parent): void {
+export function noteParents(state: Tree, id: string, one: Parent, other: Parent): void {
   if (one === other || !omitsRecords(state)) return
   state.parents ??= {}
   state.parents[id] = [...new Set([...(state.parents[id] ?? []), one, other])]
 }
 
 /** The end of the path as an entry, so that one rule covers a conversation that ends with a tool's picture. */
-function endOf({ registers: { current } }: ConversationState): Pick<TreeEntry, 'parent' | 'role' | 'contribution'> | undefined {
+function endOf({ registers: { current } }: Tree): Pick<TreeEntry, 'parent' | 'role' | 'contribution'> | undefined {
   if (!current) return undefined
   return {
     role: 'user',
@@ -41,7 +49,7 @@ function endOf({ registers: { current } }: ConversationState): Pick<TreeEntry, '
 }
 
 /** Gives each message the parent of its winning version again. A merge starts with this. */
-export function unlinkRecords(state: ConversationState): void {
+export function unlinkRecords(state: Tree): void {
   if (!state.parents) return
   const byId = new Map(state.entries.map((entry) => [entry.id, entry]))
   for (const [id, [own = null]] of Object.entries(state.parents)) {
@@ -55,7 +63,7 @@ const isRecord = ({ role, hidden, folded, units }: TreeEntry, next: TreeEntry | 
   hidden || folded || units === 0 || role === 'system' || role === 'tool' || (role === 'assistant' && next?.role === 'tool')
 
 /** Puts each message below the longest run of records that one of its versions has between it and its parent. */
-export function linkRecords(state: ConversationState): void {
+export function linkRecords(state: Tree): void {
   const { parents, entries } = state
   if (!parents) return
   const byId = new Map(entries.map((entry) => [entry.id, entry]))
