@@ -17,7 +17,8 @@ export async function twoComputers(options: SocialOptions = {}) {
     until(async () => {
       const before = await logLength(desktop)
       for (const { id } of (await laptop.call('nodes.list', {})).items) await laptop.call('nodes.sync', { node: id })
-      await settled(desktop, laptop, friend)
+      // The laptop would count a post as pending until the friend has fetched its files.
+      await Promise.all([settled(desktop, friend), laptop.node.idle()])
       // A merged share waits for the other computer's file.
       if ((await desktop.context.records(desktop.did).all(shares)).some(({ value }) => value.unapplied)) return false
       return (await logLength(desktop)) === before && (await logLength(laptop)) === before
