@@ -14,6 +14,21 @@ it.each([false, true])('finds a revealed name beside text that is newly hidden, 
   expect(revealedBetween(before, version('By Ilse Brambati <b>[redacted phone]</b>'), isSame)).toEqual(['Ilse Brambati'])
 })
 
+it.each([
+  ['By [redacted name 1].\nimport os', 'J. R. Brambati'],
+  ['See [redacted]. Bye', 'acme.example'],
+  ['To [redacted name 1], [redacted email]', 'Brambati, Ilse'],
+])('finds all of a revealed text that holds the punctuation that follows it in %j', (text, hidden) => {
+  const shown = text.replace(/\[redacted.*?\]/, hidden)
+  expect(revealedBetween(version(text), version(shown), true)).toEqual([hidden])
+})
+
+it('finds a long list of revealed names', () => {
+  const names = Array.from({ length: 20 }, () => 'Ilse Brambati').join('\n')
+  const before = version(names.replaceAll('Ilse Brambati', '[redacted name 1]'))
+  expect(revealedBetween(before, version(names), true)).toEqual([names])
+})
+
 it('finds a revealed name in an attached file', () => {
   const [before, after] = [
     version('Hi', 'Author: [redacted name 1]\nimport os'),

@@ -1,5 +1,6 @@
 /** Compares a share's units with those that its conversation would give now. */
 import { diffArrays } from 'diff'
+import { MAX_PHRASE_LENGTH } from '../../../contract/api/social/shares.ts'
 import { type PostUnit, postUnit } from '../../../contract/social/post.ts'
 
 /** Beyond this many differing units, everything after the first difference counts as replaced. */
@@ -39,6 +40,7 @@ function behindStandIns(hidden: PostUnit, shown: PostUnit | undefined): string[]
   return found
 }
 
+const hasWord = /[\p{L}\p{N}]/u
 const token = new RegExp(`${STAND_IN.source}|[\\p{L}\\p{N}]+|[^]`, 'gu')
 
 interface Change {
@@ -46,27 +48,40 @@ interface Change {
   after: string
 }
 
-/** Where two texts differ. Words with only white space between them are one change. Undefined for texts that are far apart. */
+/** The tokens between what both lists start and end with. */
+function trimmed(before: readonly string[], after: readonly string[]): Change {
+  const most = Math.min(before.length, after.length)
+  let [head, tail] = [0, 0]
+  while (head < most && before[head] === after[head]) head++
+  while (head + tail < most && before.at(-1 - tail) === after.at(-1 - tail)) tail++
+  const middle = (tokens: readonly string[]): string => tokens.slice(head, tokens.length - tail).join('')
+  return { before: middle(before), after: middle(after) }
+}
+
+/**
+ * Where two texts differ. Undefined for texts that are far apart. Only a common word ends a change, because the full stop after
+ * a stand-in also matches one inside the hidden text.
+ */
 function changesBetween(before: string, after: string): Change[] | undefined {
   const pieces = diffArrays(before.match(token) ?? [], after.match(token) ?? [], { maxEditLength: MAX_WORD_EDITS })
   if (!pieces) return undefined
-  let change: Change = { before: '', after: '' }
-  const changes = [change]
-  for (const { added, removed, value } of pieces) {
-    const text = value.join('')
-    if (!added && !removed && text.trim()) {
-      change = { before: '', after: '' }
-      changes.push(change)
-      continue
+  const changes: Change[] = []
+  const [old, fresh]: [string[], string[]] = [[], []]
+  for (const { added, removed, value } of pieces)
+    for (const one of value) {
+      if (!added) old.push(one)
+      if (!removed) fresh.push(one)
+      if (added || removed || !hasWord.test(one)) continue
+      changes.push(trimmed(old.splice(0), fresh.splice(0)))
     }
-    if (!added) change.before += text
-    if (!removed) change.after += text
-  }
-  return changes
+  return [...changes, trimmed(old, fresh)].filter((change) => change.before !== change.after)
 }
 
 const inPlaceOfStandIns = (changes: readonly Change[] = []): string[] =>
-  changes.flatMap(({ before, after }) => (STAND_IN.test(before) && after.length <= MAX_HIDDEN_LENGTH ? after : []))
+  changes.flatMap(({ before, after }) => {
+    const standIns = before.split(STAND_IN).length - 1
+    return standIns > 0 && after.length <= Math.min(standIns * MAX_HIDDEN_LENGTH, MAX_PHRASE_LENGTH) ? after : []
+  })
 
 /** Like `behindStandIns` for two texts, of which `shown` may also hide something that `hidden` shows. */
 function besideStandIns(hidden: string, shown: string): string[] | undefined {
@@ -78,7 +93,7 @@ function besideStandIns(hidden: string, shown: string): string[] | undefined {
 }
 
 const phrasesIn = (texts: readonly string[]): string[] =>
-  texts.flatMap((text) => text.split(STAND_IN).map((piece) => piece.trim())).filter((text) => /[\p{L}\p{N}]/u.test(text))
+  texts.flatMap((text) => text.split(STAND_IN).map((piece) => piece.trim())).filter((text) => hasWord.test(text))
 
 /** The texts that were hidden in a shared unit, and would now show there. */
 export function revealedBy({ added, removed }: Difference): string[] {
