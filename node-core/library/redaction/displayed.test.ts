@@ -33,6 +33,15 @@ describe('another spelling', () => {
     expect(await redacted(source, { redact: ['María López'] })).toBe(expected)
   })
 
+  it.each([
+    ['https://plots.example/maria-quintanar', 'https://plots.example/[redacted]-quintanar'],
+    ['<b>Mar</b>ía Quintanar', '<b>[redacted]</b> Quintanar'],
+  ])('of a phrase is hidden within a longer name that stays in %s', async (source, expected) => {
+    const lead = (name: string) => `My friend ${name} Quintanar wrote.\n\n`
+    const { texts } = await redact([{ text: lead('María') + source, voice: 'user' }], { redact: ['María'] })
+    expect(texts).toEqual([lead('[redacted]') + expected])
+  })
+
   it('of a Korean phrase is hidden in an address', async () => {
     expect(await redacted(`https://plots.example/${encodeURI('한지혜')}`, { redact: ['한지혜'] })).toBe(
       'https://plots.example/[redacted]',

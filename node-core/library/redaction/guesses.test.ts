@@ -115,6 +115,11 @@ describe('the name of an address', () => {
     expect(ownName).toEqual({ id: uncertain[0]?.id, text: name })
   })
 
+  it('is asked about as it is displayed', async () => {
+    const { ownName } = await run('María Quintanar, maria.quintanar@posta.it\n\n<h1>Mar&iacute;a Quintanar</h1>')
+    expect(ownName?.text).toBe('María Quintanar')
+  })
+
   it('is not asked about twice', async () => {
     const known = { answers: [{ name: 'Ilse Brambati', isOwn: false }] }
     expect((await run('Ilse Brambati, ib77@posta.it', { known })).ownName).toBeUndefined()

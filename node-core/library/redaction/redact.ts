@@ -10,7 +10,7 @@ import {
 import type { RememberedName, ShareSource } from '../../contract/api/social/shares.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Scans } from './detect/blocks.ts'
-import { countUpTo, type Range } from './detect/decode.ts'
+import { countUpTo, decodeEscapes, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { coveredBy, disjoint, occurrences, type Span } from './detect/spans.ts'
 import type { Field } from './field.ts'
@@ -191,10 +191,11 @@ function possibleOwnName(
 ): Redacted['ownName'] {
   const found = new Set(personal.flatMap(({ hasAddress, identity }) => (hasAddress && entries.get(`name ${identity}`)) || []))
   if (found.size > 2 || answers.some(({ isOwn }) => isOwn)) return undefined
-  const entry = [...found]
+  // An entry has its longest spelling, which may be an encoded one.
+  return [...found]
     .sort((a, b) => b.count - a.count)
+    .map(({ id, text }) => ({ id, text: decodeEscapes(text).text }))
     .find(({ text }) => !answers.some(({ name }) => fold(name) === fold(text)))
-  return entry && { id: entry.id, text: entry.text }
 }
 
 /** Error: `bad-request` for an unknown region. */

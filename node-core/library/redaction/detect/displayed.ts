@@ -14,6 +14,10 @@ const NATIONAL_DIGITS = 9
 
 const keyOf = (value: string): string => searchForm(value).replaceAll(separator, '')
 
+/** The user's phrases, then what is hidden by default, then what is only marked. */
+const rankOf = ({ isListed, kind }: Span): number =>
+  kind === 'custom' ? 0 : isListed || kind === 'word' || kind === 'uncertain' ? 2 : 1
+
 /** The pieces of `span` between its tags, which stay. The first piece gets the stand-in. */
 export function betweenTags(text: string, span: Span): Span[] {
   const source = text.slice(span.start, span.end)
@@ -53,8 +57,7 @@ export function findOtherSpellings(text: string, found: readonly Span[], phrases
   }
   for (const phrase of phrases) add(phrase, { kind: 'custom', start: 0, end: 0 })
   // What is hidden by default comes first, because one key stands for one thing.
-  const isShown = ({ isListed, kind }: Span): number => Number(isListed || kind === 'word' || kind === 'uncertain')
-  for (const span of found.toSorted((a, b) => isShown(a) - isShown(b)))
+  for (const span of found.toSorted((a, b) => rankOf(a) - rankOf(b)))
     if (span.kind !== 'document' && !span.isRest) add(span.value ?? text.slice(span.start, span.end), span)
   if (things.size === 0) return []
 
@@ -75,7 +78,11 @@ export function findOtherSpellings(text: string, found: readonly Span[], phrases
     if (/^\d{7,}$/.test(key)) return kind === 'custom' || kind === 'id' || kind === 'card'
     return (addresses[countUpTo(addressStarts, start) - 1]?.end ?? 0) >= end
   }
-  return occurrences(view.text, new Set(things.keys()), 'custom', 3, isOtherSpelling).flatMap((range) => {
+  // Each rank is searched for alone. Otherwise a full name that stays would be found instead of a hidden first name within it.
+  const ranges = [...Map.groupBy(things, ([, span]) => rankOf(span)).values()].flatMap((some) =>
+    occurrences(view.text, new Set(some.map(([key]) => key)), 'custom', 3, isOtherSpelling),
+  )
+  return ranges.flatMap((range) => {
     const thing = things.get(view.text.slice(range.start, range.end))
     return thing ? betweenTags(text, { ...thing, ...inText(range), recurs: true }) : []
   })
