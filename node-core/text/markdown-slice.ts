@@ -26,9 +26,11 @@ export function breakWithin(text: string, room: number): number {
 const lineStart = (text: string, at: number): number => (at === 0 ? 0 : text.lastIndexOf('\n', at - 1) + 1)
 const isOdd = (text: string, pattern: RegExp): boolean => (text.match(pattern)?.length ?? 0) % 2 === 1
 
+const FENCE = '\n```\n'
+
 /** The marks that are open at a position, outermost first. */
 function openMarks(text: string, at: number): string[] {
-  if (isOdd(text.slice(0, at), /^[ \t]*```/gm)) return ['\n```\n']
+  if (isOdd(text.slice(0, at), /^[ \t]*```/gm)) return [FENCE]
   const line = text.slice(lineStart(text, at), at).replace(/```|`[^`]*`/g, '')
   const rest = text.slice(at).split('\n', 1)[0] ?? ''
   const marks = [isOdd(line, /\*\*/g) ? '**' : [], isOdd(line, /(?<!\*)\*(?=[^\s*])|(?<=[^\s*])\*(?!\*)/g) ? '*' : []]
@@ -42,7 +44,10 @@ export function sliceMarkdown(text: string, start: number, end: number): string 
   const piece = text.slice(from, end).trimEnd()
   const indent = /^ */.exec(piece)?.[0].length ?? 0
   const body = indent > 0 ? piece.replace(new RegExp(`^ {1,${indent}}`, 'gm'), '') : piece
-  return [...openMarks(text, from), body, ...openMarks(text, from + piece.length).reverse()].join('').trim()
+  // In a list, a closing fence without the indentation of the opening one would start another block.
+  const fenceIndent = body.match(/^[ \t]*(?=```)/gm)?.at(-1) ?? ''
+  const closing = openMarks(text, from + piece.length).map((mark) => (mark === FENCE ? `\n${fenceIndent}\`\`\`` : mark))
+  return [...openMarks(text, from), body, ...closing.reverse()].join('').trim()
 }
 
 /** The rows of a table that the range touches, below its head. */

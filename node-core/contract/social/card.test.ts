@@ -80,6 +80,12 @@ it.each<[PostUnit['kind'], string, string, string]>([
   expect(highlightAt([more(text, kind)], { unit: 0, start, lastUnit: 0, end: start + passage.length })?.text).toBe(shown)
 })
 
+it('closes a list’s code block inside the list when the passage ends in it', () => {
+  const text = '1. Mix:\n\n   ```\n   flour\n   water\n   ```\n2. Bake.'
+  const range = { unit: 0, start: 0, lastUnit: 0, end: text.indexOf('\n   water') }
+  expect(highlightAt([more(text, 'list')], range)?.text).toBe('1. Mix:\n\n   ```\n   flour\n   …\n   ```')
+})
+
 it('gives a bounded, well-formed highlight for any units, including lines of 10,000 characters', () => {
   const piece = fc.constantFrom('word ', 'x', '𝒳', '| a ', '\n', '**', '`', '$$', '\\frac{a}', '[a](b)', '語。', ' ', ': ', '[')
   const text = fc

@@ -22,6 +22,7 @@ const SHORTEST_QUESTION = 50
 const verbatimKinds: readonly PostUnit['kind'][] = ['code', 'html', 'tool-call', 'tool-result', 'unknown']
 
 const rule = /^\s*[-*_]{3,}$/
+const closingFence = /\n([ \t]*)```$/
 const greeting = /^(?:hey|hi|hello|hola|hallo)(?: \p{L}+)?[,.!]+\s+(?=\S)/iu
 
 export const withoutGreeting = (line: string): string => line.replace(greeting, '')
@@ -39,7 +40,7 @@ function markdownOf(unit: PostUnit, text: string, start: number, end: number, is
   if (fitted) return fitted
   if (whole || isCode) return fenced(text.slice(start, Math.min(end, start + room)) + (isCut ? '\n…' : ''), unit.language)
   const piece = sliceMarkdown(text, outsideSpans(text, start, 'start'), outsideSpans(text, end, 'end'))
-  if (isCut && piece.endsWith('\n```')) return `${piece.slice(0, -3)}…\n\`\`\``
+  if (isCut && closingFence.test(piece)) return piece.replace(closingFence, '\n$1…$&')
   return isCut && text[end] !== '\n' && /[\p{L}\p{N},]$/u.test(piece) ? `${piece}…` : piece
 }
 
