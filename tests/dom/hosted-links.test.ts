@@ -92,6 +92,14 @@ it('says before the press what a link cannot show', async () => {
   await press('Discard draft')
 })
 
+it('says before the press that a host shows only plain text', async () => {
+  host.settings.formatters = ['plaintext']
+  await ada.call('web-links.set-host', { url: host.url })
+  await newPost('Anyone with the link')
+  await shows(/This host shows only plain text/)
+  await press('Discard draft')
+})
+
 it.each([true, false])('offers Continue on a link’s page only if saving is allowed: %s', async (save) => {
   const items = [await importTurns(ada, `Ferry ${save}`, ['Which way?', 'Take the ferry.'])]
   const { id } = await ada.call('shares.create', { items, policy: { link: true, permissions: { save } } })

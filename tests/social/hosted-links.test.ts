@@ -243,6 +243,7 @@ describe('ending a hosted link', () => {
     ['further redaction', { redact: ['overnight'] }],
     ['an earlier end', { policy: { expires: Date.now() + 2 * DAY } }],
     ['turning replies off', { guestReplies: false }],
+    ['turning saving off', { policy: { permissions: { save: false } } }],
   ])('gives a new link after %s', async (_, change) => {
     const { id, link } = await hosted()
     expect(await ada.call('shares.edit', { share: id, ...change })).toMatchObject({ link: null, hostedLink: { state: 'ended' } })
@@ -259,6 +260,11 @@ describe('ending a hosted link', () => {
     await first.stop()
     await second.call('shares.revoke', { share })
     await expect(visit(link)).rejects.toMatchObject(failWith('not-found'))
+  })
+
+  it('keeps the link when saving becomes allowed', async () => {
+    const { id, link } = await hosted({ policy: { permissions: { save: false } } })
+    expect((await ada.call('shares.edit', { share: id, policy: { permissions: { save: true } } })).link).toBe(link)
   })
 
   it('keeps the link when only other readers are added', async () => {

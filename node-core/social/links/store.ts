@@ -27,6 +27,8 @@ const storedUpload = z.object({
       bytes: count,
       replies: z.boolean(),
       files: z.boolean(),
+      /** Absent from the uploads of 0.8.0 and earlier, whose page never offers Continue. */
+      maySave: z.boolean().optional(),
       invite: z.string().optional(),
     })
     .optional(),
@@ -78,7 +80,8 @@ export function mustDelete(upload: StoredUpload, share: LinkedShare, now: number
     share.edition > upload.edition ||
     share.linkKey !== upload.linkKey ||
     endsEarlier ||
-    (upload.link?.replies === true && !share.takesReplies)
+    (upload.link?.replies === true && !share.takesReplies) ||
+    (upload.link?.maySave === true && !share.maySave)
   )
 }
 

@@ -111,7 +111,7 @@ export async function uploadShare(
         `It would keep the upload ${until}. VIVIM discarded the key and told it to delete the upload.`,
       )
     }
-    const link = { expires, bytes: document.ct.length, replies, files: withFiles, invite }
+    const link = { expires, bytes: document.ct.length, replies, files: withFiles, maySave: upload.maySave, invite }
     await watcher.change(account, stored, ['unchecked'], { stage: 'live', link, keys })
   } catch (error) {
     await watcher.change(account, stored, ['unchecked'], { stage: 'deleting' })

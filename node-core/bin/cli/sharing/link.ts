@@ -23,7 +23,7 @@ export function checkLinkOptions(values: ShareValues, editing: boolean): void {
 export async function warnOfNewLink({ terminal, signal }: Context, node: NodeClient, share: string): Promise<void> {
   if (terminal.json || (await node.call('shares.get', { share }, signal)).hostedLink?.state !== 'live') return
   terminal.say(
-    'A link host cannot edit. New content, an earlier end or turning replies off deletes the upload, and ends its link.',
+    'A link host cannot edit. New content, an earlier end or turning replies or saving off deletes the upload, and ends its link.',
   )
 }
 
