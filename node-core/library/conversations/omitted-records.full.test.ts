@@ -6,7 +6,7 @@ import { everything } from '../../contract/owner-scope.ts'
 import type { ExportSource } from '../imports/formats/format.ts'
 import { messageKeyFor } from './ids.ts'
 
-type Kind = 'system' | 'prompt' | 'call' | 'canvas' | 'result' | 'picture' | 'answer'
+type Kind = 'system' | 'prompt' | 'call' | 'canvas' | 'result' | 'picture' | 'report' | 'answer'
 interface Written {
   id: string
   kind: Kind
@@ -14,6 +14,10 @@ interface Written {
 const isSaid = ({ kind }: Written): boolean => kind === 'prompt' || kind === 'answer'
 
 function messageOf({ id, kind }: Written): object {
+  if (kind === 'report') {
+    const state = JSON.stringify({ report_message: { content: { parts: [id] } } })
+    return { ...messageOf({ id, kind: 'result' }), metadata: { chatgpt_sdk: { widget_state: state } } }
+  }
   const role = { system: 'system', prompt: 'user', result: 'tool', picture: 'tool' }[kind as string] ?? 'assistant'
   const recipient = { call: 'python', canvas: 'canmore.create_textdoc' }[kind as string] ?? 'all'
   const picture = { content_type: 'image_asset_pointer', asset_pointer: `file-service://${id}`, metadata: { dalle: { seed: 1 } } }
@@ -137,10 +141,23 @@ describe('a later copy without system and tool records', () => {
     expect(await shown('thrice')).toEqual(whole(rich))
   })
 
-  it('does not end with a picture that may have been retried since', async () => {
-    const rich = turnsOf([['call', 'picture']]).flat()
-    await importBoth(copyOf('retried', rich, 100), copyOf('retried', rich.filter(isSaid), 200), false)
-    expect((await shown('retried')).path).toEqual(['prompt-0-0'])
+  it.each([false, true])('keeps the research report that ends an unchanged conversation (reversed: %s)', async (isReversed) => {
+    const key = `chat-${count++}`
+    const rich = turnsOf([['answer'], ['call', 'report']]).flat()
+    await importBoth(copyOf(key, rich, 100), copyOf(key, rich.filter(isSaid), 100), isReversed)
+    expect(await shown(key)).toEqual(whole(rich))
+  })
+
+  it('does not end with a turn whose prompt the later copy lacks', async () => {
+    const rich = turnsOf([['answer'], ['call', 'report']]).flat()
+    await importBoth(copyOf('undone', rich, 100), copyOf('undone', rich.slice(0, 2), 100), false)
+    expect((await shown('undone')).path).toEqual(['prompt-0-0', 'answer-0-1'])
+  })
+
+  it.each(['picture', 'report'] as const)('does not end with a %s that may have been retried since', async (kind) => {
+    const rich = turnsOf([['call', kind]]).flat()
+    await importBoth(copyOf(kind, rich, 100), copyOf(kind, rich.filter(isSaid), 200), false)
+    expect((await shown(kind)).path).toEqual(['prompt-0-0'])
   })
 })
 

@@ -74,7 +74,9 @@ export function linkRecords(state: Tree): void {
     const records: TreeEntry[] = []
     for (let id = from; id !== until; ) {
       const entry = id === null || id === below ? undefined : byId.get(id)
-      if (!entry || !isRecord(entry, records.at(-1)) || records.length > entries.length) return []
+      if (!entry || records.length > entries.length) return []
+      // The ends are those of an unchanged conversation, so a missing answer was a tool's message, as a research report is.
+      if (!isRecord(entry, records.at(-1)) && !(below === END && entry.role === 'assistant')) return []
       records.push(entry)
       id = entry.parent
     }
