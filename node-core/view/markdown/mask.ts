@@ -28,6 +28,20 @@ const masks = /\ufdd2(.)\ufdd3+|[\ufdd4-\ufdef]/g
 const MAX_DELIMITERS = { paragraph: 400, lines: 3000 } as const
 const delimiter = /\*+|_+|~+|[[\]]|\n[ \t>]*(?:\r?\n|\|(?=.*\|)|[-*+] (?=\S)|\d{1,9}[.)] (?=\S))/g
 
+/** At each word after an open bracket, the parser looks back to it. A bracket that stays open for more characters is text. */
+const MAX_LABEL = 2000
+
+function longOpenBrackets(prose: string): number[] {
+  const open: number[] = []
+  const long: number[] = []
+  for (const { 0: found, index } of prose.matchAll(/\\.|[[\]]/g)) {
+    if (found === '[') open.push(index)
+    const start = found === ']' ? open.pop() : undefined
+    if (start !== undefined && index - start > MAX_LABEL) long.push(start)
+  }
+  return [...long, ...open.filter((start) => prose.length - start > MAX_LABEL)]
+}
+
 /** GFM ends a bare address only at a space. These languages go on without one: after a mark, a bracket or the host's name. */
 const address = new RegExp(
   String.raw`(?<![\w<="'/]|\]\()https?://(?:[\w.:-]{1,300}(?=[${unspaced}])|(?:[^\s<>()*\x60\ufdd0-\ufdef，。、；：！？（）「」『』【】《》]|\([^\s()]{0,100}\)){1,2000}` +
@@ -97,6 +111,8 @@ export function mask(source: string): Masked {
       hide(index, index + found.length)
     if (found.endsWith('\n')) counts.lines = 0
   }
+  const unhidden = prose.replace(/[[\]]/g, (bracket, at: number) => characters[at] ?? bracket)
+  for (const at of longOpenBrackets(unhidden)) hide(at, at + 1)
 
   const original = (found: string, number: string | undefined): string => {
     const piece = number && pieces[number.charCodeAt(0) - FIRST_NUMBER]

@@ -121,9 +121,21 @@ describe('the text that the parser gets', () => {
   it.each(['*a ', '**a', 'a*_', '~~a ', '[', ']', '![a', '*a\n|b|\n', '*a\n2. b\n'])(
     'has a bounded number of marks for %j repeated',
     (one) => {
-      expect(mask(one.repeat(6000)).text.match(/[*_~[\]]/g)?.length).toBeLessThanOrEqual(6000 / 2 + 1)
+      expect(mask(one.repeat(6000)).text.match(/[*_~[\]]/g)?.length ?? 0).toBeLessThanOrEqual(6000 / 2 + 1)
     },
   )
+
+  it.each(['[a', '![a', '[a]'])('leaves no bracket open before the rest of %j repeated', (one) => {
+    const { text } = mask(one.repeat(3000))
+    expect(text.split('[').length).toBe(text.split(']').length)
+  })
+
+  it('keeps an open bracket and a later link in a long paragraph', () => {
+    const text = `[0, 1) ${'word '.repeat(500)}`
+    expect(parseMarkdown(`${text}[a](https://example.org)`)?.children).toMatchObject([
+      { children: [{ value: text }, { type: 'link' }] },
+    ])
+  })
 
   it.each(['*', '~', '$', '$a ', '$$a\n', '[', '\\[', '\\(', '<b>'])('is parsed for %j repeated', (one) => {
     expect(parsed(`a ${one.repeat(3000)}`).length).toBeGreaterThan(3000)

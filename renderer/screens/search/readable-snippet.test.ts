@@ -9,6 +9,7 @@ it.each([
   ['2}{\\ln r}\n$$\n\nAt $r \\approx 6$ it is', '[formula]\n\nAt [formula] it is'],
   ['after $n$ years, $(1 + r)^n$', 'after n years, (1 + r)^n'],
   ['\\approx 23.4$ years', '[formula] years'],
+  ['from \\( r = 10\\% \\) to \\[ r = 12\\% \\]', 'from r = 10% to r = 12%'],
   ['both \\(\\pi\\) and \\[x^{2}\\]', 'both [formula] and [formula]'],
 ])('replaces LaTeX formulas in the search snippet %j with plain text or a placeholder, giving %j', (text, expected) =>
   expect(readable(text)).toBe(expected),

@@ -5,8 +5,8 @@ const formula =
   /^(?=[^$\n]*\\[a-z]{2})[^$\n]*(?:\s?\$\$(?=\n\n|$)|[^$\s]\$(?=[\s.,]|$))|\$\$[^$]+(?:\$\$|$)|\\\[[\s\S]+?(?:\\\]|$)|\\\(.+?\\\)|\$(?! )[^$\n]*[^$\s]\$(?![\w{(])/g
 /** A formula with one of these needs typesetting to be read. */
 const command = /\\[a-z]{2}|[\^_]\{/i
-/** A formula that can be read without its dollar signs, such as `$n$`. */
-const simple = /^(\$\$?)([^$\\]+)\1$/
+/** A formula that can be read without its delimiters, such as `$n$` or `\(5\%\)`. */
+const simple = /^(?:\$\$?|\\[([])((?:[^$\\]|\\%)+)(?:\$\$?|\\[)\]])$/
 
 /** A list item's mark, with the line break before it. */
 const listMark = /(?:^|\s*\n)[ \t]*(?:[-*+•]|\d{1,2}[.)])(?:[ \t]+|$)/g
@@ -29,7 +29,7 @@ function replacedAll(snippet: Snippet, pattern: RegExp, insert: (found: RegExpEx
 /** A snippet without Markdown syntax, formulas' source or the paths of addresses. What the search matched is kept as it is. */
 export function readableSnippet(snippet: Snippet, placeholder: string): Snippet {
   const spoken = replacedAll(snippet, formula, ([source]) =>
-    command.test(source) ? placeholder : (simple.exec(source)?.[2]?.trim() ?? source),
+    command.test(source) ? placeholder : (simple.exec(source)?.[1]?.replaceAll('\\%', '%').trim() ?? source),
   )
   const plain = replacedAll(stripMarkdown(spoken), address, ([, host = '']) => host)
   // A snippet is shown as one line, so items need something between them.
