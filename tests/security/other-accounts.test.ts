@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'highl
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
+  `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
@@ -102,7 +102,6 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'imports.report': ({ import: one }) => [{ import: one }],
   'imports.cancel': ({ import: one }) => [{ import: one }],
   'imports.resume': ({ import: one }) => [{ import: one }],
-  'imports.restore-deleted': ({ import: one }) => [{ import: one }],
   'imports.undo': ({ import: one }) => [{ import: one }],
   'imports.events': ({ import: one }) => [{ import: one }],
   'imports.list': ({ cursor }) => [{ cursor }],
@@ -219,7 +218,7 @@ describe('isolation of two accounts on one node', () => {
     }
     // a listing's cursor and the position of hints are no names of anything: they are tried where they could tell something;
     // and any key may be let into one's own account
-    // The agent methods are for the operator alone, which hosting.test.ts checks.
+    // The agent methods and `imports.restore-deleted` are for the operator alone, which hosting.test.ts checks.
     expect(taking.filter((name) => !inputs[name]).sort()).toEqual([
       'agents.continue',
       'agents.set-up',
@@ -227,6 +226,7 @@ describe('isolation of two accounts on one node', () => {
       'events.stream',
       'hosting.accounts',
       'hosting.create-invite',
+      'imports.restore-deleted',
       'sync.exchange',
       'sync.heads',
       'sync.stream',

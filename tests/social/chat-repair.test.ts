@@ -57,7 +57,8 @@ it.each([
   for (const days of [8, 7]) await world.wait(days * DAY)
   for (let n = 0; n < 12; n++) await world.wait(2 * HOUR)
   expect(await deliveryAt(ada, direct, missed)).toMatchObject({ overdue: true, delivered: 0 })
-  expect(await ada.call('delivery.status', {})).toMatchObject({ pending: 0, overdue: 2, failed: 0 })
+  // A deletion is sent both inside and outside the chat's encryption.
+  expect(await ada.call('delivery.status', {})).toMatchObject({ pending: 0, overdue: 3, failed: 0 })
   const sent = new Set<string>()
   ada.node?.delivery.extend({ filter: ({ peer, type }) => peer !== bo.did || sent.add(type).size > 0 })
   for (const days of [12, 12]) await world.wait(days * DAY)

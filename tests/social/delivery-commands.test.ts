@@ -118,6 +118,8 @@ it('suggests running “vivim home set” after restoring an account’s backup'
   const said = await run(['restore', backup, '--phrase-file', words], {
     config: () => readConfig({ data: join(folder, 'restored') }),
     keychain: async () => ({ keychain: new MemoryKeychain(), remember: async () => {} }),
+    connect: () => Promise.reject(new VivimError('keychain-unavailable')),
   })
   expect(said).toContain('vivim home set')
+  expect(said).toContain('vivim share restored')
 })

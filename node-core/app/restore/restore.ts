@@ -21,7 +21,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
-import { markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { markLinksUncheckedQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
 import { unpackAccount } from './restore-account.ts'
 
@@ -129,7 +129,8 @@ export async function resetMachineState(
   closesLinks = false,
 ): Promise<void> {
   await storage.transaction(async (tx) => {
-    for (const { sql, parameters } of markRestoredQueries(created, closesLinks)) await tx.run(sql, parameters)
+    for (const { sql, parameters } of [...markRestoredQueries(created), markLinksUncheckedQuery(closesLinks)])
+      await tx.run(sql, parameters)
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)

@@ -31,10 +31,12 @@ ALTER TABLE restored ADD COLUMN links INTEGER NOT NULL DEFAULT 0;
 export const restoredLinkStates = { checked: 0, open: 1, closed: 2 } as const
 
 /** Marks every account of a store as restored from a backup made at `backup`, or with 0 as recovered from nothing. */
-export const markRestoredQueries = (backup: number, closesLinks = false): Query[] => [
+export const markRestoredQueries = (backup: number): Query[] => [
   { sql: 'DELETE FROM restored', parameters: [] },
-  {
-    sql: 'INSERT INTO restored (account, backup, links) SELECT id, ?, ? FROM account',
-    parameters: [backup, restoredLinkStates[closesLinks ? 'closed' : 'open']],
-  },
+  { sql: 'INSERT INTO restored (account, backup) SELECT id, ? FROM account', parameters: [backup] },
 ]
+/** Follows `markRestoredQueries`, in a store of schema 28 or later. */
+export const markLinksUncheckedQuery = (closesLinks: boolean): Query => ({
+  sql: 'UPDATE restored SET links = ?',
+  parameters: [restoredLinkStates[closesLinks ? 'closed' : 'open']],
+})

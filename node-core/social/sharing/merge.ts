@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Conflict, TrackingRule } from '../../base/records/index.ts'
 import { mergePolicies, mergeRules } from './rules.ts'
-import type { Snapshot, StoredShare, Unapplied } from './store.ts'
+import type { Snapshot, StoredShare, Unapplied } from './stored-share.ts'
 
 const ownTexts = ['title', 'comment', 'warning'] as const
 

@@ -5,68 +5,15 @@
 
 import { z } from 'zod'
 import { defineCollection, lastWriter } from '../../base/records/index.ts'
-import { blobId, count, did, messageId, time } from '../../contract/api/fields.ts'
-import { stakeholderReason } from '../../contract/api/social/share-preview.ts'
-import { shareSource } from '../../contract/api/social/shares.ts'
+import { blobId, count, did, time } from '../../contract/api/fields.ts'
 import type { ConversationId } from '../../contract/ids.ts'
-import { actorId } from '../../contract/social/person.ts'
-import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
-import {
-  highlight,
-  packageRef,
-  postContent,
-  postExtent,
-  postId,
-  projectLink,
-  symmetricKey,
-  type UnitEdits,
-  unitEdits,
-} from '../../contract/social/post.ts'
+import { circleId, consentAnswer } from '../../contract/social/policy.ts'
+import { postId, type UnitEdits } from '../../contract/social/post.ts'
 import { shareRule } from './merge.ts'
 import { bytes, consentAskBody } from './messages.ts'
+import { type Snapshot, type StoredShare, storedShare, type Unapplied } from './stored-share.ts'
 
-const stakeholder = z.object({ id: did, reason: stakeholderReason })
-
-const snapshot = z.object({
-  time,
-  source: shareSource,
-  /** The number and hash of the selected units, so that a later edit cannot pick up other text unnoticed. */
-  selection: z.object({
-    count,
-    hash: z.string(),
-    title: z.string().optional(),
-    steps: z.string().optional(),
-    /** For picked messages of one conversation: its last message when they were picked. */
-    end: messageId.optional(),
-    /** Set by the first update: the messages after `end` are shared too. */
-    pastEnd: z.boolean().optional(),
-    /** How much the importer had not understood when the user last saw a preview. */
-    notUnderstood: count.optional(),
-    /** Absent in a share from before 0.8.0, which has every version of a document and no sources until an edit is previewed. */
-    asShown: z.boolean().optional(),
-  }),
-  digest: z.string(),
-  content: postContent,
-  truncated: z.boolean(),
-  package: packageRef,
-  extent: postExtent.optional(),
-  highlight: highlight.optional(),
-  edits: unitEdits.optional(),
-  /** Fingerprints of the redactions and uncertain finds in this content, so that an update can tell which are new. */
-  finds: z.array(z.string()).optional(),
-  /** Present if the content only adds to that of the package `base`. `addition` rebuilds this package from that one. */
-  extends: z.object({ base: blobId, addition: blobId.optional() }).optional(),
-})
-export type Snapshot = z.output<typeof snapshot>
-
-/**
- * A version of a share whose content lost a merge. `texts`: the fields that only this version changed. `selects`: it may have left out
- * parts that the winning content has.
- */
-const unapplied = snapshot
-  .pick({ source: true, content: true, truncated: true, package: true })
-  .extend({ texts: z.array(z.enum(['title', 'comment', 'warning'])), selects: z.boolean() })
-export type Unapplied = z.output<typeof unapplied>
+export type { Snapshot, StoredShare, Unapplied }
 
 export const editsOf = ({ edits, time: since }: Snapshot): UnitEdits => edits ?? { since, splices: [] }
 
@@ -75,36 +22,6 @@ export function conversationOf({ source: { items = [] }, selection }: Snapshot):
   const only = selection.end?.slice(0, 26) ?? items.find((item) => !item.includes('-'))
   return only && items.every((item) => item.startsWith(only)) ? (only as ConversationId) : undefined
 }
-
-const storedShare = z.object({
-  id: postId,
-  key: postId,
-  created: time,
-  draft: z.boolean(),
-  /** Absent once revoked. */
-  snapshot: snapshot.optional(),
-  /** Present until `unapplied.ts` has applied their restrictions to `snapshot`. Meanwhile the share is held. */
-  unapplied: z.array(unapplied).optional(),
-  /** A revoked share's title in the author's own list, until its conversation is deleted. */
-  revokedTitle: z.string().optional(),
-  /** The conversations that a revoked share came from, whose rule also covers that title. */
-  revokedFrom: z.array(z.string()).optional(),
-  policy,
-  linkKey: symmetricKey,
-  /** Whether people with the link may reply. Absent for a link of a release up to 0.7.0, which stays read-only. */
-  guestReplies: z.boolean().optional(),
-  /** Each circle's epoch number when it was added to the audience. */
-  epochs: z.record(circleId, count),
-  /** People who may read the share as members of its circles, although they joined after it was made. */
-  lateMembers: z.array(did).optional(),
-  project: projectLink.optional(),
-  rule: consentRule,
-  stakeholders: z.array(stakeholder),
-  mentions: z.array(actorId),
-  /** The policy that the stakeholders were asked about. `policy` is always within it. */
-  askedPolicy: policy,
-})
-export type StoredShare = z.output<typeof storedShare>
 
 /** Undefined for a share that an earlier release revoked. */
 export const conversationsIn = ({ snapshot, revokedFrom }: StoredShare): string[] | undefined =>

@@ -68,6 +68,7 @@ export const restoreCommand = command({
     }
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
     for (const line of links?.items[0] ? restoredLinkLines(links) : []) terminal.say(line)
+    if (!links) terminal.say('Links that you revoked after the backup open again. Check them with “vivim share restored”.')
     terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')
     const folder = await backupFolderAt(source)
     const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
@@ -77,10 +78,10 @@ export const restoreCommand = command({
   },
 })
 
-/** Unless it `mustOpen`, a restored store that cannot be opened now is no error. */
+/** Unless it `mustOpen`, it asks for no passphrase, and a store that cannot be opened now is no error. */
 async function lookAtRestored(context: Context, started: number, mustOpen: boolean) {
   async function look() {
-    await using node = await context.connect()
+    await using node = await context.connect(mustOpen ? undefined : { unattended: true })
     if (mustOpen) await waitForMerge(context, node, started)
     return {
       hasProfile: !mustOpen || Boolean((await node.call('profile.get', {}, context.signal)).profile),

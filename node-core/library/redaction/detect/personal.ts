@@ -169,7 +169,7 @@ const idLabel = anyOf(String.raw`
   id.card steuer-?(?:id|nummer|identifikationsnummer) personalausweis\w* sozialversicherungsnummer reisepass\w* dni nie nif curp rut cpf
   codice.fiscale bsn pesel personnummer fødselsnummer cpr ahv aadhaa?r pan(?=:|.n|.card) nric sécurité.sociale nir kimlik medicare`)
 const idNumber = new RegExp(
-  String.raw`(?:(?<![a-z])${idLabel}(?![a-z])|снилс|паспорт|инн|身份证号?码?|マイナンバー|주민등록번호)(?:[ _-]?(?:number|nummer|nr|no|num|card|id)\b\.?)?[\s"'*|:=#：はは是)]{0,8}(?:(?:is|ist|es|est|é|è|lautet|är):? )?([A-Z]{0,6} ?\d[A-Z\d]{0,17}(?:[ .-]\d[A-Z\d]{0,9}){0,6}(?:[ -][A-D]\b|-[A-Z]\b)?)`,
+  String.raw`(?:(?<![a-z])${idLabel}(?![a-z])|снилс|паспорт|инн|身份证号?码?|マイナンバー|주민등록번호)(?:[ _-]?(?:number|nummer|nr|no|num|card|id)\b\.?)?[\s"'\x60*|:=#：はは是)]{0,8}(?:(?:is|ist|es|est|é|è|lautet|är):? )?([A-Z]{0,6} ?\d[A-Z\d]{0,17}(?:[ .-]\d[A-Z\d]{0,9}){0,6}(?:[ -][A-D]\b|-[A-Z]\b)?)`,
   'dgi',
 )
 
