@@ -8,7 +8,7 @@ export interface Declaration<Services = never, Created = FeatureHooks> {
    * methods (`status.get`). Everything else is for the operator.
    */
   readonly hosted?: readonly string[]
-  /** SQL by the unreleased schema version that adds it. The released versions are frozen in `migrations.ts`. */
+  /** SQL by the schema version that adds it. Never edit that of a released version. */
   readonly tables?: Readonly<Record<number, string>>
   /** Imports the feature's code only here, so that a program which needs just the schema loads none of it. */
   create(context: FeatureContext, services: Services): Promise<Created>

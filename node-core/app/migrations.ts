@@ -1,6 +1,6 @@
 /**
  * The store schema. Never edit or renumber a released migration. A feature declares new tables in `features.ts`, under the next
- * version. At a release, that version's SQL moves to the list here, which fixes its order.
+ * version, and they stay there after the release. Only the SQL of versions 16 and 17 is listed here.
  */
 
 import { formerDevicesMigration } from '../account/identity/former-devices.ts'

@@ -11,8 +11,8 @@ import { test } from './test.mjs'
 const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim().split('\n')
 
 /**
- * Runs the quick suite's tests that import a changed file. Of the full suite it runs those that changed or lie beside a changed
- * file of the same name. Tests of the built program import nothing of it, so only `.ci/run` is sure to cover them.
+ * Runs the tests of the quick and the full suite that import a changed file, and those that lie beside a changed file of the same
+ * name. Tests of the built program import nothing of it, so only `.ci/run` is sure to cover them.
  * It names the release suite's groups that the changes touch, but does not run them.
  * @param {string[]} args
  * @returns {Promise<number>} the exit code
@@ -24,7 +24,9 @@ export async function verify([base = 'main']) {
     .filter((path) => /\.tsx?$/.test(path))
     .flatMap((path) => globSync(path.replace(/(\.test)?(\.tsx?)$/, '{,.full}.test$2'), { cwd: root }))
   await ensureBuilt()
-  const codes = [await check(), await test([`--changed=${since}`, '--passWithNoTests'], { suite: 'quick' })]
+  const codes = [await check()]
+  for (const suite of /** @type {const} */ (['quick', 'full']))
+    codes.push(await test([`--changed=${since}`, '--passWithNoTests'], { suite }))
   if (ownTests.length > 0) codes.push(await test(['--passWithNoTests', ...ownTests], { environment: { VIVIM_SUITE: 'full' } }))
   const passed = codes.every((code) => code === 0)
   say(passed ? 'The checks and the affected tests passed.' : 'A check or a test failed: see above.')

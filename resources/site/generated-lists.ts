@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { commandReference } from './command-reference.ts'
 import { messageReference } from './message-reference.ts'
+import { storageReference } from './storage-reference.ts'
 
 /** The text above this line is written by hand. It is a link definition, which Markdown does not show. */
 const MARKER = '[//]: # (Do not edit below this line. Run `npm run docs` instead.)\n'
@@ -10,6 +11,7 @@ const MARKER = '[//]: # (Do not edit below this line. Run `npm run docs` instead
 export const generatedLists: Record<string, (checkout: string) => string | Promise<string>> = {
   'docs/reference/commands.md': commandReference,
   'docs/reference/message-types.md': messageReference,
+  'docs/reference/storage.md': storageReference,
 }
 
 /** The page's text, with a list that matches the source. */

@@ -181,6 +181,9 @@ const defences = {
 const statements = {
   "No other person's post or reply": ['tests/network/delta-chat-audience: from learning of each other'],
   'never need to be online together': ['tests/network/mail: though they never run together'],
+  'erases a conversation on all your computers': ['tests/security/every-copy: leaves no word anywhere once it is deleted'],
+  'closes a conversation and its copies': ['tests/security/every-copy: gives a token no word once it is private'],
+  "closes a share's link": ['tests/social/closing: revokes, lists and exports while'],
   'npm run demo': ['tests/social/demo: starts two connected nodes'],
   'Your friend reads it at once': ['tests/network/invite-browsers: invites someone new to an imported conversation'],
   'with secrets redacted': ['tests/e2e/share-commands: redacts private words and a secret'],

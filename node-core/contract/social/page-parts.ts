@@ -1,4 +1,4 @@
-/** What a share holds that a reader without VIVIM may not get as its preview shows it. */
+/** The parts of a share that a reader without VIVIM may not get as its preview shows it. */
 import { z } from 'zod'
 import { count } from '../api/fields.ts'
 import type { PostContent } from './post.ts'

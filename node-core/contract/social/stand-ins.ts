@@ -1,3 +1,3 @@
-/** What redaction writes in place of a find, a home folder or a login. In code, a stand-in may be quoted or an identifier. */
+/** The text that redaction writes in place of a find, a home folder or a login. In code, a stand-in may be quoted or an identifier. */
 export const anyStandIn =
   /"?\[redacted[^\]]{0,30}\]"?|[Rr]edacted(?:_[a-z]+){1,2}(?:_\d+)?|~(?:user\d+)?|(?<![A-Za-z])user\d*(?![A-Za-z])/

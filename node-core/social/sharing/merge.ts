@@ -12,7 +12,7 @@ function selectionOf({ source, selection }: Snapshot): unknown {
   return { hash: selection.hash, items, omit, leaf, include, toolOutput, attachments, unchecked, summary, versions, pictures }
 }
 
-/** What must still be applied of the version whose content loses. Nothing, if it only carried the earlier content along. */
+/** The losing version's restrictions that still have to be applied. None if that version did not change the content. */
 function unappliedOf(loser: StoredShare, winner: StoredShare, side: 'older' | 'newer', { changedBy }: Conflict): Unapplied[] {
   const [lost, won] = [loser.snapshot, winner.snapshot]
   const mayHaveChanged = (field: string): boolean => changedBy(field) !== (side === 'older' ? 'newer' : 'older')

@@ -29,6 +29,10 @@ const MIX = ['chats', 'visits', 'posts', 'visits'] as const
 const kind = [...MIX, ...(['rhythms', 'newcomers', 'anonymous', 'life', 'preferred'] as const)].find(
   (name) => name === process.argv[4],
 )
+if (process.argv[4] && !kind) {
+  console.error(`There is no kind of schedule named ${process.argv[4]}.`)
+  process.exit(2)
+}
 const cores = Number(process.env['DELIVERY_PROCESSES'] ?? availableParallelism())
 const total = { started: 0, done: 0, failures: 0, crashes: 0, seconds: 0 }
 const byRounds: Record<number, number> = {}

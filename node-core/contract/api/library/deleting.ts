@@ -1,4 +1,4 @@
-/** What would outlive the deletion of some conversations. */
+/** Lists the copies that would remain after some conversations are deleted. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { postId } from '../../social/ids.ts'

@@ -18,7 +18,7 @@ export interface Span {
   recurs?: boolean
   /** Only its shape, or syntax that has other uses, speaks for it. A guess needs evidence to be hidden elsewhere. */
   isGuess?: boolean
-  /** What a reader sees here, if the source spells it in another way. */
+  /** The displayed text, if the source spells it in another way. */
   value?: string
   /** Continues a value after an inline tag. It is removed without a stand-in of its own. */
   isRest?: boolean
