@@ -39,6 +39,26 @@ it('shows a share’s view limit at once when the share is edited', async () => 
   expect(consentRule()).toBeNull()
 })
 
+it('keeps a word hidden that was hidden elsewhere while the share was being edited', async () => {
+  const { id } = await ada.call('library.capture', { title: 'Trip', text: 'Ask Zora about the ferry' })
+  const { id: share } = await ada.call('shares.create', { items: [id], policy: { circles: [circle] } })
+  async function hideFerry(meanwhile?: () => Promise<unknown>): Promise<void> {
+    await openApp(ada, `/shares/${share}`)
+    await press('Edit')
+    await press('Show list')
+    await fill(screen.findByRole('textbox', { name: 'Hide other text' }), 'ferry')
+    await press('Hide')
+    await meanwhile?.()
+    await press('Save')
+  }
+  const hidden = async () => (await ada.call('shares.get', { share })).source.redact
+  await hideFerry(() => ada.call('shares.edit', { share, redact: ['Zora'] }))
+  await shows('This was changed elsewhere.')
+  expect(await hidden()).toEqual(['Zora'])
+  await hideFerry()
+  await expect.poll(hidden).toEqual(['Zora', 'ferry'])
+})
+
 it('offers an invite as a file, with its link folded away', async () => {
   await newPost()
   await tick('Someone new')

@@ -37,7 +37,15 @@ import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { conversationOf } from './review/trim.ts'
 import { useReview } from './review/use-review.ts'
 import own from './share.module.css'
-import { defaultRule, type InviteChoice, localRegion, placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
+import {
+  defaultRule,
+  type InviteChoice,
+  localRegion,
+  placeOf,
+  type ShareDraft,
+  useEditShare,
+  useShareDraft,
+} from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
 import { Invitees, SendShareInvite, type SentShare, useLacksAddress } from './share-invite.tsx'
 import { NeedsAddress, ShareLink } from './share-link.tsx'
@@ -131,6 +139,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const phoneLink = usePhoneLink()
   const plan = useLinkPlan({ policy, hasInvite: invite !== undefined, isFollowed: follow !== 'off', share })
   const guestReplies = draft.guestReplies ?? share?.guestReplies ?? true
+  const edit = useEditShare(initial, share)
   const send: Action = async (call) => {
     const input = {
       ...changes,
@@ -142,7 +151,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     }
     await plan.agree(call)
     const saved: SentShare = await (share
-      ? call(shares['shares.edit'], { share: share.id, ...input })
+      ? edit({ share: share.id, ...input })
       : invite
         ? call(shareInvites['shares.invite'], { ...input, ...invite, ...phoneLink, phone: !policy.maxViews })
         : call(shares['shares.create'], input))

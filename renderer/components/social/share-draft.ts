@@ -1,9 +1,12 @@
-import { useMemo, useState } from 'react'
+import { hashKey } from '@tanstack/react-query'
+import { useMemo, useRef, useState } from 'react'
 import { z } from 'zod'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
 import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
-import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/social/shares.ts'
+import { policyInput, type Share, type ShareSource, shareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
+import { VivimError } from '../../../node-core/contract/errors.ts'
 import { type ConsentRule, consentRule } from '../../../node-core/contract/social/policy.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useSavedDraft } from '../../queries/drafts.ts'
 
 /** The share gets a one-time invite, which may lead into one of its circles. */
@@ -23,17 +26,39 @@ const shareDraft = z.object({
 })
 export type ShareDraft = z.output<typeof shareDraft>
 
+const checksum = (text: string): number =>
+  [...text].reduce((sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0, 0)
+
+/** The choices that an edit replaces, as text that can be compared. */
+const choicesOf = (source: ShareSource, { policy, rule, guestReplies }: Share): string =>
+  hashKey([source, policy, rule, guestReplies])
+
+/**
+ * Returns a function that saves an edit, unless the share has changed since the dialog opened. An edit replaces whole lists,
+ * so it would reveal what another computer or window has hidden meanwhile.
+ */
+export function useEditShare(source: ShareSource, opened: Share | undefined) {
+  const { call } = useClient()
+  const seen = useRef(opened && choicesOf(source, opened))
+  async function currentChoices(share: string): Promise<string> {
+    const current = await call(shares['shares.get'], { share })
+    return choicesOf(current.source, current)
+  }
+  return async (input: z.input<(typeof shares)['shares.edit']['input']>): Promise<Share> => {
+    if ((await currentChoices(input.share)) !== seen.current)
+      throw new VivimError('conflict', 'Close this dialog, and edit the share again.')
+    const saved = await call(shares['shares.edit'], input)
+    // Sending the draft can still fail, and the user can then try again.
+    if (saved.state === 'draft') seen.current = await currentChoices(input.share)
+    return saved
+  }
+}
+
 /** The place of a dialog's draft. Each selection has its own, so choices made for one never apply to another. */
-export function placeOf(
-  { items = [], quote, leaf, highlight = '', quotePassage = '' }: ShareSource,
-  share: Share | undefined,
-  circle: string | undefined,
-): string {
-  if (share) return `edit ${share.id} ${share.updated}`
-  const selection = [...items.join(), ...highlight, ...quotePassage].reduce(
-    (sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0,
-    0,
-  )
+export function placeOf(source: ShareSource, share: Share | undefined, circle: string | undefined): string {
+  if (share) return `edit ${share.id} ${share.updated} ${checksum(choicesOf(source, share))}`
+  const { items = [], quote, leaf, highlight = '', quotePassage = '' } = source
+  const selection = checksum(items.join() + highlight + quotePassage)
   return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
 }
 
