@@ -25,7 +25,7 @@ it('removes the copies that the user ticks, and no others', async () => {
   await press('Conversation options')
   await press(/^Delete/)
   const dialog = await screen.findByRole('alertdialog')
-  for (const name of ['First', 'Unsent', /^How do I keep/])
+  for (const name of ['First · Link', 'Unsent', /^How do I keep/])
     await user.click(await within(dialog).findByRole('checkbox', { name }))
   expect(await axeFindings(dialog)).toEqual([])
   await press('Delete permanently', dialog)
@@ -46,6 +46,14 @@ it('says that an import left a deleted conversation out, and brings it back from
   await press('Bring it back')
   await user.upload(document.querySelector('input[data-kind=files]') as HTMLElement, new File([planted.exported], 'chat.json'))
   await soon(() => exists(conversation as never)).toBe(true)
+})
+
+it('says right after an upload that it left a deleted conversation out', async () => {
+  const planted = plantedChat('okapi')
+  await ada.call('conversations.delete', { conversation: (await planted.importInto(ada)).conversation })
+  await openApp(ada, '/import')
+  await user.upload(document.querySelector('input[data-kind=files]') as HTMLElement, new File([planted.exported], 'chat.json'))
+  await shows('nothing new. 1 conversation that you had deleted was left out.')
 })
 
 it('asks about the links that a restore brought back', async () => {

@@ -172,6 +172,7 @@ const runView = (record: ImportRecord) => ({
   conversations: record.conversations,
   messages: record.messages,
   ...(record.report?.conversations.unreadableTotal ? { unreadable: record.report.conversations.unreadableTotal } : {}),
+  ...(record.report?.conversations.deleted ? { deleted: record.report.conversations.deleted } : {}),
   ...(record.watched ? { watched: record.watched } : {}),
   ...(record.download && { download: record.download }),
   ...(record.private ? { private: true as const } : {}),

@@ -74,7 +74,7 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const [announcement, setAnnouncement] = useState('')
   useEffect(() => {
     const say = (run: ImportRun) => {
-      const { id, name, state, conversations, unreadable = 0 } = run
+      const { id, name, state, conversations, unreadable = 0, deleted } = run
       if (state !== 'done' && state !== 'failed') return
       if (state === 'done' && isWatchedSessionImport(run)) return
       if (run.error?.choices) {
@@ -83,7 +83,8 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
         else if (where.current !== to) toast({ words: name, link: { to, words } })
         return
       }
-      const words = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
+      const result = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
+      const words = deleted ? `${result} ${text('library.deleted.left-out', { count: deleted })}` : result
       if (showsImport(where.current, id)) setAnnouncement(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
     }

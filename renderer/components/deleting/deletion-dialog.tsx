@@ -14,6 +14,7 @@ import { ErrorNotice } from '../notice.tsx'
 import ConfirmDialog from '../overlays/confirm-dialog.tsx'
 import { useToast } from '../overlays/toasts.tsx'
 import { Checkbox } from '../social/controls.tsx'
+import { audienceName } from '../social/updates/audience-name.ts'
 import css from './deletion-dialog.module.css'
 import { UpgradeCopy } from './upgrade-copy.tsx'
 
@@ -28,7 +29,7 @@ interface DeletionProps {
 
 export default function DeletionDialog({ conversations, busy, error, confirm, close }: DeletionProps) {
   const text = useText()
-  const { formatList } = useIntl()
+  const intl = useIntl()
   const { call } = useClient()
   const toast = useToast()
   const { mutateAsync: remove } = useDelete()
@@ -45,6 +46,14 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
     { conversations: [...ids, ...copies] },
     { keepPrevious: true },
   )
+  // The shares of one conversation usually have the same title, and differ in their audience.
+  const live = useSnapshot(
+    'audiences',
+    shares['shares.of-conversations'],
+    { conversations: [...ids, ...copies] },
+    { keepPrevious: true, enabled: !!all.data?.shares.length },
+  )
+  const audiences = new Map(live.data?.items.map((share) => [share.id, audienceName(share, text, intl)]))
 
   const removing = useMutation({
     async mutationFn() {
@@ -57,7 +66,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       }
       if (hosts.size > 0)
         toast({
-          words: text('links.deleting', { host: formatList([...hosts]) }),
+          words: text('links.deleting', { host: intl.formatList([...hosts]) }),
           link: { to: '/shares', words: text('social.nav.shares') },
         })
       for (const copy of copies) await remove(copy)
@@ -83,7 +92,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       )}
       <p>{text('library.delete.text')}</p>
       <Copies kind="conversations" items={own.data?.conversations} {...list} />
-      <Copies kind="shares" items={all.data?.shares} {...list} />
+      <Copies kind="shares" items={all.data?.shares} details={audiences} {...list} />
       <Copies kind="drafts" items={all.data?.drafts} {...list} />
       {!!all.data?.messages && <p>{text('library.delete.messages', { count: all.data.messages })}</p>}
       <p>{text('library.delete.backups')}</p>
@@ -96,11 +105,13 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
 interface CopiesProps {
   readonly kind: Exclude<keyof Remains, 'messages'>
   readonly items: readonly { id: string; title: string | null }[] | undefined
+  /** By id: text that follows the title. */
+  readonly details?: ReadonlyMap<string, string>
   readonly ticked: ReadonlySet<string>
   readonly setTicked: (ticked: ReadonlySet<string>) => void
 }
 
-function Copies({ kind, items = [], ticked, setTicked }: CopiesProps) {
+function Copies({ kind, items = [], details, ticked, setTicked }: CopiesProps) {
   const text = useText()
   const box = (label: string, ids: readonly string[]) => (
     <Checkbox
@@ -122,7 +133,9 @@ function Copies({ kind, items = [], ticked, setTicked }: CopiesProps) {
             text('library.delete.all', { count: items.length }),
             items.map(({ id }) => id),
           )}
-        {items.map(({ id, title }) => box(shownTitle(title ?? '') || text('library.untitled'), [id]))}
+        {items.map(({ id, title }) =>
+          box([shownTitle(title ?? '') || text('library.untitled'), details?.get(id)].filter(Boolean).join(' · '), [id]),
+        )}
       </div>
     </fieldset>
   )

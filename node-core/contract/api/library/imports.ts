@@ -62,6 +62,7 @@ const run = z
     conversations: count.describe('Conversations added or updated.'),
     messages: count,
     unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
+    deleted: count.optional().describe('Conversations that were left out, because you had deleted them.'),
     private: z.literal(true).optional().describe('True if it was started as private.'),
     download: z.literal(true).optional().describe('True for an export from a downloads folder. See `projects.questions`.'),
     watched: z.literal(true).optional().describe('True for an auto-import from a watched folder or the browser extension.'),
