@@ -60,7 +60,7 @@ it('asks about the links that a restore brought back', async () => {
   await using backup = await backUp(ada)
   await backup.restore({ closesLinks: true })
   await openApp(ada, '/restore/finish')
-  await shows(/closed for now.*Second/)
+  await shows(/does not serve them yet.*Second/)
   await press('Let the remaining links open')
   await hides('Links from the backup')
 })

@@ -87,6 +87,18 @@ describe('a link that was revoked after the backup', () => {
     expect([await opens(made.revoked.link), await made.problems()]).toEqual([true, ['Kept', 'Revoked']])
   })
 
+  it('is listed although it was also uploaded, because its first address opens again', async () => {
+    await using host = await linkHost()
+    await using ada = await socialNode({ handle: 'ada' })
+    const { id: share, link } = await byLink(ada, 'Both')
+    await ada.call('web-links.upload', { share, host: host.url })
+    await using backup = await backUp(ada)
+    await ada.call('shares.revoke', { share })
+    await backup.restore()
+    expect(await opens(link)).toBe(true)
+    expect((await ada.call('shares.restored-links', {})).items).toMatchObject([{ id: share }])
+  })
+
   it('stays revoked if the later library is merged', async () => {
     await using made = await withRevokedLink()
     await made.backup.merge()

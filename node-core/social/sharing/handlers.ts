@@ -25,6 +25,7 @@ import { revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
 import { previewOf, privateQuoteOf, wholeOf } from './prepare.ts'
 import type { Publish } from './publisher.ts'
+import { unitedSource } from './restrictions.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
@@ -212,7 +213,9 @@ export function shareHandlers(
     async 'shares.get'({ share }, { account, scope }) {
       const access = await find(account, share, forOwner)
       await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
-      const { source = {}, digest = '', highlight } = access.share.snapshot ?? {}
+      const { source: own = {}, digest = '', highlight } = access.share.snapshot ?? {}
+      // An edit that starts from these choices must not lift what another computer hid.
+      const source = (access.share.unapplied ?? []).reduce(unitedSource, own)
       const histories = await Promise.all(
         (await deps.context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
           const person = await people.person(account, from)

@@ -19,11 +19,8 @@ export async function awaitsCheck(deps: SharingDeps, account: Did, { created }: 
   return restore?.links === restoredLinkStates.closed && created <= restore.backup
 }
 
-/** `isHosted`: the link is on a link host, where a deleted upload stays deleted. */
-export function restoredLinkHandlers(
-  deps: SharingDeps,
-  isHosted: (account: Did, id: string) => Promise<boolean>,
-): Handlers<typeof restoredLinks> {
+/** A link that is on a link host is listed too, because its key also opens the share on the node's own address. */
+export function restoredLinkHandlers(deps: SharingDeps): Handlers<typeof restoredLinks> {
   const { accountOf, changes, clock, problems, records, writer } = deps.context
 
   async function list(account: Did): Promise<Output<(typeof restoredLinks)['shares.restored-links']>> {
@@ -32,8 +29,7 @@ export function restoredLinkHandlers(
     for (const { value: share } of restore ? await records(account).all(shares) : []) {
       const { id, created, snapshot, draft, policy } = share
       const isLive = snapshot && !draft && policy.link && (policy.expires ?? Infinity) > clock.now()
-      if (isLive && created <= (restore?.backup ?? 0) && !(await isHosted(account, id)))
-        items.push({ id, created, title: titleOf(share) ?? null })
+      if (isLive && created <= (restore?.backup ?? 0)) items.push({ id, created, title: titleOf(share) ?? null })
     }
     return { items, next: null, closed: restore?.links === restoredLinkStates.closed }
   }

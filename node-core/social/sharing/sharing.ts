@@ -129,7 +129,7 @@ export function createSharing(
     handlers: withinScope({
       ...own.handlers,
       ...invited,
-      ...restoredLinkHandlers(deps, async (account, id) => (await own.view(account, id)).hostedLink !== undefined),
+      ...restoredLinkHandlers(deps),
       ...updates.handlers,
       ...consentHandlers(deps, requests),
       ...reader.handlers,

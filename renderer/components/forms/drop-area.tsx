@@ -37,7 +37,7 @@ export function DropArea({ restores = false, chosen }: { restores?: boolean; cho
     )
   }
   return (
-    <div className={css.area}>
+    <div className={css.area} data-takes-drops={!restores}>
       {!restores && <p className={css.lead}>{text(isTouch ? 'imports.area.touch' : 'imports.area')}</p>}
       <p className={css.what}>
         {text(restores ? 'library.deleted.choose' : isTouch ? 'imports.area.touch.what' : 'imports.drop.what')}

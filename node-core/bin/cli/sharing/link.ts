@@ -85,7 +85,7 @@ export const guestReplyLines = ({ by, name, time, quote, text }: GuestReply): st
 export function restoredLinkLines({ items, closed }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
   if (items.length === 0) return ['No restored link waits for a check.']
   return [
-    `The backup does not know which of these links you revoked later. They ${closed ? 'stay closed for now' : 'open again'}:`,
+    `The backup does not know which of these links you revoked later. This node ${closed ? 'does not serve them yet' : 'serves them again'}:`,
     ...items.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
     'Close one with “vivim share revoke ID”. Then keep the others with “vivim share restored --keep”.',
   ]

@@ -5,7 +5,7 @@ import { ignoreErrors } from '../../../contract/errors.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { number, oneLine } from '../format.ts'
-import { awaitsDeletion, hostedLines } from './link.ts'
+import { awaitsDeletion } from './link.ts'
 
 const CONFIRMATION_POLLS = 10
 const CONFIRMATION_POLL_MS = 150
@@ -24,8 +24,6 @@ export async function revokeShares({ signal }: Context, node: NodeClient, shares
   }
   return awaited
 }
-
-export const awaitedLines = (awaited: readonly Share[]): string[] => ['Not revoked yet.', ...awaited.flatMap(hostedLines)]
 
 export function describeNotTold({ total, people }: NonNullable<Share['notTold']>): string {
   const more = total > people.length ? ` and ${number(total - people.length)} more` : ''

@@ -6,7 +6,8 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { nonEmptyLists } from '../../cli/filters.ts'
 import { oneLine, pluralize, truncate } from '../../cli/format.ts'
-import { awaitedLines, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
+import { hostedLines } from '../../cli/sharing/link.ts'
+import { revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { parseConversation } from '../../cli/values/ids.ts'
 
@@ -84,7 +85,7 @@ export const deleteCommand = command({
       terminal.say(revoked > 0 ? `Deleted, and revoked ${pluralize(revoked, 'share')}.` : 'Deleted.')
     else say(['Deleted. These shares keep its text until you run “vivim share revoke ID”:', ...listed])
     if (revoke && drafts.length > 0) terminal.say(`Erased ${pluralize(drafts.length, 'draft')} of a share.`)
-    if (awaited.length > 0) say(awaitedLines(awaited))
+    if (awaited.length > 0) say(['Not revoked yet:', ...awaited.flatMap((one) => [lineOf(one, 'revoking'), ...hostedLines(one)])])
     if (revoke) await sayWhoIsNotTold(context, node, idsOf(shares))
     say(remainingLines(remains))
     if (upgradeCopies.length === 0) return code

@@ -17,7 +17,7 @@ import { checkInviteOptions, inviteLines, shareWithInvite } from '../../cli/shar
 import { checkLinkOptions, hostedLines, sayNotUploaded, uploadShare, warnOfNewLink } from '../../cli/sharing/link.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
-import { awaitedLines, describeNotTold, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
+import { describeNotTold, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import {
   choicesOf,
   chooseEarlierShare,
@@ -333,7 +333,7 @@ export const shareCommands: readonly Command[] = [
       await using node = await context.connect()
       const [awaited] = await revokeShares(context, node, [share])
       if (awaited) {
-        context.terminal.report({ hostedLink: awaited.hostedLink }, awaitedLines([awaited]).join('\n'))
+        context.terminal.report({ hostedLink: awaited.hostedLink }, ['Not revoked yet.', ...hostedLines(awaited)].join('\n'))
         return 3
       }
       context.terminal.report({}, 'Revoked.')

@@ -11,11 +11,11 @@ export const restoredLinks = defineMethods({
     ...ofOwner,
     http: 'GET /api/v1/restored-links',
     shows: ['shares', 'account'],
-    summary: 'Lists the links on this node’s own address that a restore brought back, until `shares.keep-links`.',
+    summary: 'Lists the links that a restore brought back, until `shares.keep-links`.',
     output: z.object({
       items: z.array(z.object({ id: postId, title: z.string().nullable(), created: time })),
       next: z.null(),
-      closed: z.boolean().describe('True if they stay closed until then, as after a restore in the app.'),
+      closed: z.boolean().describe('True if this node serves none of them until then, as after a restore in the app.'),
     }),
   },
   'shares.keep-links': {
