@@ -87,8 +87,10 @@ export async function phoneOf(node: PhonesNode, paired?: PairedDevice) {
     call: <Name extends keyof Api>(name: Name, input: InputOf<Name>) => current().client.call(api[name], input as never),
     /** Opens the app until it has sent its queue and refreshed its copies, and then opens it without a connection. */
     async visit(): Promise<void> {
-      const opened = await reload(true)
       refreshed.clear()
+      const opened = await reload(true)
+      // A retry refreshes only the library again. The social refresh runs once at opening, and may be over already.
+      refreshed.delete('vivim-held-keep')
       opened.retry()
       // The recorder of compatibility fixtures runs this outside Vitest.
       await until(async () => refreshed.has('vivim-held-social') && refreshed.has('vivim-held-keep'))
