@@ -336,7 +336,8 @@ export const shareCommands: readonly Command[] = [
         context.terminal.report({ hostedLink: awaited.hostedLink }, ['Not revoked yet.', ...hostedLines(awaited)].join('\n'))
         return 3
       }
-      context.terminal.report({}, 'Revoked.')
+      if (context.terminal.json) context.terminal.printJson({})
+      else context.terminal.print('Revoked.')
       await sayWhoIsNotTold(context, node, [share])
       return 0
     },
