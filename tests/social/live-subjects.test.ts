@@ -10,6 +10,8 @@ afterAll(() => Promise.all(all.map((node) => node.close())))
 const circle = await circleOf(ada, 'Travellers', [bo])
 const { id: post } = await ada.call('shares.create', { items: [], comment: 'Hello', policy: { circles: [circle] } })
 await settled(...all)
+// Otherwise a refresh of Ada's profile, which runs after a random delay, may announce a change during a test.
+await bo.call('people.lookup', { who: ada.address })
 
 const bearer = (token: string) => ({ authorization: `Bearer ${token}` })
 const { link } = await bo.call('links.create', {})
