@@ -60,6 +60,9 @@ it('returns to a tab where it was left, and goes to the top on a second tap', as
   const top = () => expect.poll(() => main.evaluate((one) => one.scrollTop))
   await tab('Feed')
   await page.getByText('Post 0').waitFor()
+  // A formula that is typeset later changes the height of the cards above, and so the scroll position.
+  await main.locator('math').first().waitFor({ state: 'attached' })
+  await page.evaluate(() => document.fonts.ready.then(() => {}))
   await main.evaluate((one) => one.scrollTo(0, 500))
   await tab('Library')
   await page

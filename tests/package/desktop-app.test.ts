@@ -58,7 +58,7 @@ describe('the packaged desktop app', () => {
       '\n.env must not be packed',
       'out/main/secrets.env must not be packed',
       'contains a path from the build machine',
-      'more than 58',
+      'more than 60',
     ])
       expect(findings).toContain(expected)
     expect(findings).not.toContain('imports y,')

@@ -72,7 +72,10 @@ mkdirSync(pictures, { recursive: true })
 mkdirSync(data, { recursive: true, mode: 0o700 })
 await using host = await linkHost()
 host.settings.directory = [host.url]
-await changeSettings(data, { allowLoopbackPeers: true, linkDirectory: `${host.url}directory` })
+const linkDirectory = `${host.url}directory`
+await changeSettings(data, { allowLoopbackPeers: true, linkDirectory })
+// A variable of the calling test would override that setting.
+process.env['VIVIM_LINK_DIRECTORY'] = linkDirectory
 // Linux runners have no keychain.
 const passphrase = join(mkdtempSync(join(tmpdir(), 'vivim-')), 'passphrase')
 writeFileSync(passphrase, 'correct horse battery staple\n', { mode: 0o600 })
