@@ -61,7 +61,7 @@ export const features = socialFeatures
   })
   .add('drafts', {
     hosted: ['drafts'],
-    create: async (context) => (await import('../social/drafts/drafts.ts')).createDrafts(context),
+    create: async (context, { library }) => (await import('../social/drafts/drafts.ts')).createDrafts(context, library.sweep),
   })
   .add('live', {
     hosted: ['live'],

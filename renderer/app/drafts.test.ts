@@ -30,17 +30,8 @@ it('asks for confirmation when the user leaves the page with an unsaved draft', 
   expect(goes()).toBe(true)
   drafts.write('note', 'half a thought')
   expect(goes()).toBe(false)
-  drafts.markSaved('note', 'half a thought')
+  drafts.write('note', '')
   expect(goes()).toBe(true)
-})
-
-it('leaves only the newly typed text in a draft when the user kept typing while the draft was being saved', () => {
-  const drafts = createDrafts(browser, new EventTarget())
-  drafts.write('note', 'Buy limes\nand call')
-  drafts.markSaved('note', 'Buy limes')
-  expect(drafts.text('note')).toBe('and call')
-  drafts.markSaved('note', 'something else')
-  expect(drafts.text('note')).toBe('and call')
 })
 
 it('restores a saved draft after the app is unlocked, and appends any text typed while the app was locked', async () => {

@@ -10,10 +10,6 @@ export interface Drafts {
   text(place: string): string
   /** An empty string removes the draft. */
   write(place: string, text: string): void
-  /** Removes the saved `text` from the draft, keeping anything typed since. */
-  markSaved(place: string, text: string): void
-  /** Finds a draft key with this prefix and returns the rest of the key. */
-  find(beginning: string): string | undefined
   /** Restores this window's drafts from the main process after unlock. */
   restore(): Promise<void>
   forget(): void
@@ -43,11 +39,6 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
   return {
     text: at,
     write,
-    markSaved(place, text) {
-      const now = at(place)
-      if (now.startsWith(text)) write(place, now.slice(text.length).trimStart())
-    },
-    find: (beginning) => [...texts.keys()].find((place) => place.startsWith(beginning))?.slice(beginning.length),
     async restore() {
       if (shared || !host.offers('drafts.load')) return
       // Fails if the window was locked again; the next unlock retries.

@@ -1,39 +1,81 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { useCallback, useEffect, useRef, useState } from 'react'
+/**
+ * Half-written messages, notes and posts. The node keeps them encrypted, so they survive a reload without reaching browser storage.
+ * Until the node has a text, it is among the window's unsaved drafts. Never use this for a phrase, a passphrase or an invite link.
+ */
+import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useCallback, useEffect, useReducer } from 'react'
 import { drafts } from '../../node-core/contract/api/social/drafts.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useDraft, useDrafts } from '../app/drafts-context.tsx'
+import type { Client } from '../client.ts'
 
 const SAVE_DELAY_MS = 300
 
-/** Text that the node keeps encrypted, so it survives a reload without reaching browser storage. Undefined while loading. */
-export function useSavedDraft(place: string): readonly [string | undefined, (text: string) => void] {
-  const { call } = useClient()
-  const queries = useQueryClient()
-  const { data, isError } = useQuery({
+/** The new text, or a function of the current text. */
+export type DraftChange = string | ((current: string) => string)
+
+/** The saves that wait, by place. They outlive the form, so that sending a text and leaving the screen still discards its draft. */
+const timers = new Map<string, ReturnType<typeof setTimeout>>()
+/** The last save of each place. The next one waits for it, so that an older text never replaces a newer one. */
+const saves = new Map<string, Promise<void>>()
+
+const draftQuery = (call: Client['call'], place: string) =>
+  queryOptions({
     queryKey: ['drafts', place],
     meta: { shows: [] },
-    queryFn: async ({ signal }) => (await call(drafts['drafts.get'], { place }, signal)).text,
+    queryFn: async () => (await call(drafts['drafts.get'], { place })).text,
     retry: false,
   })
-  const [typed, setTyped] = useState<string>()
-  const unsaved = useRef<string>(undefined)
-  const saving = useRef<Promise<unknown>>(Promise.resolve())
-  const save = useCallback(() => {
-    const text = unsaved.current
-    unsaved.current = undefined
-    // If this fails, the page still has the text, and the next change tries again.
-    if (text !== undefined)
-      saving.current = saving.current.then(() => call(drafts['drafts.set'], { place, text })).catch(() => {})
-  }, [call, place])
+
+/** The text is undefined while it loads. */
+export function useSavedDraft(place: string): readonly [string | undefined, (change: DraftChange) => void] {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const unsavedDrafts = useDrafts()
+  const [unsaved] = useDraft(place)
+  const { data, isError } = useQuery(draftQuery(call, place))
+  // A query tells its components of a change only later, and a field must show each change at once.
+  const [, render] = useReducer((count: number) => count + 1, 0)
+
+  const write = useCallback(
+    (change: DraftChange): void => {
+      const { queryKey } = draftQuery(call, place)
+      const current = (): string => unsavedDrafts.text(place) || (queries.getQueryData(queryKey) ?? '')
+      const text = typeof change === 'string' ? change : change(current())
+      function remember(): void {
+        void queries.cancelQueries({ queryKey })
+        queries.setQueryData(queryKey, text)
+      }
+      async function send(): Promise<void> {
+        await call(drafts['drafts.set'], { place, text })
+        if (timers.get(place) !== timer) return
+        timers.delete(place)
+        remember()
+        unsavedDrafts.write(place, '')
+      }
+      // If saving fails, the window still has the text, and the next change tries again.
+      const save = () =>
+        saves.set(
+          place,
+          (saves.get(place) ?? Promise.resolve()).then(send).catch(() => {}),
+        )
+      clearTimeout(timers.get(place))
+      const timer = setTimeout(save, text ? SAVE_DELAY_MS : 0)
+      timers.set(place, timer)
+      remember()
+      unsavedDrafts.write(place, text)
+      render()
+    },
+    [call, place, queries, unsavedDrafts],
+  )
   useEffect(() => {
-    const timer = setTimeout(save, typed ? SAVE_DELAY_MS : 0)
-    return () => clearTimeout(timer)
-  }, [typed, save])
-  useEffect(() => save, [save])
-  function write(text: string): void {
-    unsaved.current = text
-    setTyped(text)
-    queries.setQueryData(['drafts', place], text)
-  }
-  return [typed ?? data ?? (isError ? '' : undefined), write]
+    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
+  }, [place, unsavedDrafts, write])
+  return [unsaved || (data ?? (isError ? '' : undefined)), write]
 }
+
+/** Removes a text that was just saved or sent from its draft, and keeps what was typed since. */
+export const withoutSaved =
+  (saved: string) =>
+  (current: string): string =>
+    current.startsWith(saved) ? current.slice(saved.length).trimStart() : current

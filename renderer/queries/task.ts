@@ -25,7 +25,7 @@ export function useTask<Progress extends object, Result extends object>(name: st
   })
   const become = (next: TaskState<Progress, Result>) => void queries.setQueryData<unknown>(queryKey, next)
   function start(work: Work<Progress, Result>): void {
-    if (currentState.state === 'running') return
+    if (queries.getQueryData<TaskState<Progress, Result>>(queryKey)?.state === 'running') return
     const abort = new AbortController()
     work(abort.signal, (progress) => become({ ...progress, state: 'running', stop: () => abort.abort() })).then(
       (result) => become(result ? { ...result, state: 'done' } : none),

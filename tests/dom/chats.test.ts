@@ -92,3 +92,14 @@ it('deletes a message for everyone after a confirmation', async () => {
   await shows('You deleted this message.')
   await expect.poll(async () => (await bo.texts(chat)).join()).not.toContain('door code')
 })
+
+it('restores an unsent message after a reload, but not one that was sent', async () => {
+  const stored = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
+  await openAfter(bo, 'Any news?')
+  await fill(field(), 'Half a sen')
+  await expect.poll(stored).toBe('Half a sen')
+  await openApp(ada, `/messages/${chat}`)
+  expect((await field()).value).toBe('Half a sen')
+  await say('A whole sentence')
+  await expect.poll(stored).toBe('')
+})

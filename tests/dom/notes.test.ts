@@ -37,6 +37,40 @@ it('saves a note once, with the latest text, when the user saves again after the
   expect(within(await list()).getAllByRole('listitem')).toHaveLength(1)
 })
 
+it('saves a note once when its form is submitted again before the node has answered', async () => {
+  const answered = Promise.withResolvers<void>()
+  let requests = 0
+  await openApp(node, '/notes', {
+    async intercept(route, send) {
+      if (route === 'POST /api/v1/notes' && ++requests) await answered.promise
+      return await send()
+    },
+  })
+  await fill(field(), 'Buy limes')
+  const { form } = await field()
+  form.requestSubmit()
+  form.requestSubmit()
+  answered.resolve()
+  await shows('Buy limes', await list())
+  expect(requests).toBe(1)
+})
+
+it('restores a half-written note after a reload', async () => {
+  await openApp(node, '/notes')
+  await fill(field(), 'Half a tho')
+  await expect.poll(async () => (await node.call('drafts.get', { place: 'note' })).text).toBe('Half a tho')
+  await openApp(node, '/notes')
+  expect((await field()).value).toBe('Half a tho')
+})
+
+it('erases the draft of a note when its conversation is deleted', async () => {
+  const { id } = await node.call('library.capture', { text: 'Limes' })
+  const place = `note ${id}`
+  await node.call('drafts.set', { place, text: 'Half a tho' })
+  await node.call('conversations.delete', { conversation: id })
+  await expect.poll(async () => (await node.call('drafts.get', { place })).text).toBe('')
+})
+
 it('renders a note’s Markdown without running or loading anything', async () => {
   const text =
     '**Limes** at https://example.org/ ![a](https://example.org/a.png) <img src=x> <script>1</script> [b](javascript:1)'

@@ -70,7 +70,7 @@ describe('notes', () => {
     await page.close()
   })
 
-  it('keep unsaved text when the user navigates away and back, and trigger a warning before the page closes', async () => {
+  it('keep unsaved text when the user navigates away and back, or reloads the page', async () => {
     const page = await here.context.newPage()
     await page.goto(`${here.node.origin}/notes`)
     await field(page).fill('Half a thought')
@@ -86,13 +86,15 @@ describe('notes', () => {
     await page.goBack()
     await expect.poll(() => field(page).textContent()).toBe('Another half')
 
-    const asked = page.waitForEvent('dialog')
-    await page.close({ runBeforeUnload: true })
-    const question = await asked
-    expect(question.type()).toBe('beforeunload')
-    await question.dismiss()
-    // A discarded draft causes no prompt, and is not restored.
-    await field(page).press('Escape')
+    const saved = (isEmpty: boolean) =>
+      page.waitForResponse(
+        (answer) => answer.url().endsWith('/drafts') && (answer.request().postDataJSON().text === '') === isEmpty,
+      )
+    await Promise.all([saved(false), field(page).fill('Another half, and more')])
+    await page.reload()
+    await expect.poll(() => field(page).textContent()).toBe('Another half, and more')
+    // A discarded draft is not restored.
+    await Promise.all([saved(true), field(page).press('Escape')])
     await field(page).waitFor({ state: 'detached' })
     await page.reload()
     await page.locator('article').filter({ hasText: 'Lisbon.' }).waitFor()

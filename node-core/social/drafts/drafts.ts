@@ -1,28 +1,52 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { Sweep } from '../../base/sources/index.ts'
 import type { drafts } from '../../contract/api/social/drafts.ts'
-import { requireOpenPosts } from '../../contract/scope.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { closedAmong, requireOpenPosts, type Scope } from '../../contract/scope.ts'
+
+interface Draft {
+  text: string
+  time: number
+  place: string
+}
+
+/** The conversation, if the place is that of its new notes. */
+const conversationsOf = ({ place }: Pick<Draft, 'place'>): string[] => /^note ([a-z\d]{26})$/.exec(place)?.slice(1) ?? []
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
-export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
-  const stored = createCache<{ text: string; time: number }>(context, {
-    name: 'drafts.item',
-    source: 'post',
+export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: Pick<Sweep, 'addCache'>): Feature<typeof drafts> {
+  const rules = {
     subject: 'none',
-    time: ({ time }) => time,
+    time: ({ time }: Pick<Draft, 'time'>) => time,
     limits: () => ({ items: 100, bytes: 4 * 1024 * 1024 }),
+  } as const
+  const posts = createCache<Omit<Draft, 'place'>>(context, { ...rules, name: 'drafts.item', source: 'post' })
+  // A note is deleted with its conversation, and so is its draft.
+  const notes = createCache<Draft>(context, {
+    ...rules,
+    name: 'drafts.note',
+    source: { conversations: conversationsOf, withoutText: (draft) => (draft.text ? { ...draft, text: '' } : draft) },
   })
+  sweep.addCache(notes, ({ place }) => place)
+
+  /** Error: `not-found` if the place names a closed post or conversation. */
+  async function cacheOf(place: string, scope: Scope) {
+    // A reply's place holds the id of its post.
+    await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
+    if (conversationsOf({ place }).length === 0) return posts
+    if ((await closedAmong(await scope(), [{ place }], conversationsOf)).length > 0) throw new VivimError('not-found')
+    return notes
+  }
   return {
     handlers: {
       async 'drafts.get'({ place }, { account, scope }) {
-        // A reply's place holds the id of its post.
-        await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
-        return { text: (await stored.get(account, place))?.text ?? '' }
+        return { text: (await (await cacheOf(place, scope)).get(account, place))?.text ?? '' }
       },
       async 'drafts.set'({ place, text }, { account, scope }) {
-        await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
-        if (text) await stored.put(account, place, { text, time: context.clock.now() })
-        else await stored.delete(account, place)
+        const cache = await cacheOf(place, scope)
+        const draft = { text, place, time: context.clock.now() }
+        await (text ? cache.put(account, place, draft) : cache.delete(account, place))
         return {}
       },
     },

@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'react'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
+import { type DraftChange, withoutSaved } from '../../queries/drafts.ts'
 import { type Note, type Target, useNoteSaved, useWriteNote } from '../../queries/library/notes.ts'
 import { Button } from '../button.tsx'
 import { errorText } from '../notice.tsx'
@@ -12,13 +12,11 @@ import css from './note-editor.module.css'
 
 const editor = lazyComponent(() => import('../text-editor/text-editor.tsx'))
 
-/** The draft key of a new note. Without a target, the prefix of all the conversation's note drafts. */
-export const noteDraft = (conversation: ConversationId | undefined, target: Target | '' = '') =>
-  `note ${conversation ?? ''} ${target}`
-
 export interface NoteEditorProps {
   /** The target of a new note. */
   readonly target?: Target
+  /** The draft of a new note. */
+  readonly draft?: { readonly text: string; change(next: DraftChange): void } | undefined
   /** The existing note to edit. */
   readonly note?: Note
   readonly label?: string
@@ -33,7 +31,7 @@ export interface NoteEditorProps {
 }
 
 /** Creates or edits a note. Edits to an existing note sync live across devices. */
-export function NoteEditor({ target, note: given, label, focusKey, conversation, close, announce }: NoteEditorProps) {
+export function NoteEditor({ target, draft, note: given, label, focusKey, conversation, close, announce }: NoteEditorProps) {
   const text = useText()
   const write = useWriteNote(conversation)
   const saved = useNoteSaved(conversation)
@@ -46,11 +44,9 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
   useEffect(() => {
     if (focusKey) handle.current?.focus()
   }, [focusKey])
-  const drafts = useDrafts()
-  const draft = noteDraft(conversation, target)
   const cancel = () => {
     handle.current?.takeBack()
-    if (!note) drafts.write(draft, '')
+    draft?.change('')
     close()
   }
   const save = () => {
@@ -70,7 +66,7 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
       if (form.current) close(document.activeElement === document.body || form.current.contains(document.activeElement))
     }
     const kept = () => {
-      if (!note) drafts.markSaved(draft, written)
+      draft?.change(withoutSaved(written))
       leave()
     }
     done.then(kept, (error: unknown) => {
@@ -92,7 +88,7 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
         onSave={save}
         onCancel={cancel}
         onGone={gone}
-        {...(note ? { note } : { initialText: drafts.text(draft), onText: (words: string) => drafts.write(draft, words) })}
+        {...(note ? { note } : { initialText: draft?.text ?? '', onText: (words: string) => draft?.change(words) })}
       />
       {failed !== undefined && <p role="alert">{errorText(failed, text)}</p>}
       <div className={css.actions}>

@@ -5,12 +5,12 @@ import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
-import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { MessageField } from '../../components/social/message-field.tsx'
 import { showSentMessage } from '../../queries/chats.ts'
+import { useSavedDraft } from '../../queries/drafts.ts'
 import { useAction } from '../../queries/social.ts'
 import { type Attachment, Attachments, toSend, useAttachments } from './attachments.tsx'
 import css from './chats.module.css'
@@ -34,9 +34,8 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
   const now = useClock()
   const { call } = useClient()
   const queries = useQueryClient()
-  const drafts = useDrafts()
   const place = `chat ${chat}`
-  const [draft, setDraft] = useDraft(place)
+  const [draft = '', setDraft] = useSavedDraft(place)
   const attachments = useAttachments()
   const { files, attach } = attachments
   const [sharing, setSharing] = useState(false)
@@ -73,7 +72,7 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
       sent()
     },
     onError(_, message) {
-      setDraft([message.text, drafts.text(place)].filter(Boolean).join('\n'))
+      setDraft((since) => [message.text, since].filter(Boolean).join('\n'))
       attachments.restore(message.files)
       if (!composing) compose(message.composing)
     },

@@ -50,7 +50,7 @@ export function ReplyForm({ post, parent, focused, mayQuote, sent, ref }: Props)
     <form
       className={css.composer}
       onSubmit={handleSubmit(() => {
-        if (isPending || !draft.trim()) return
+        if (!draft.trim()) return
         mutate(async (call) => {
           const reply = await call(feed['feed.reply'], { id, text: draft, ...(quote?.quote.trim() && quote) })
           setDraft('')

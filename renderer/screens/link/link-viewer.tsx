@@ -1,5 +1,5 @@
 // biome-ignore lint/style/noRestrictedImports: runs without a session.
-import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-query'
+import { QueryClientProvider, useQuery } from '@tanstack/react-query'
 import type { ComponentProps } from 'react'
 import { useEffect, useState } from 'react'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
@@ -13,6 +13,7 @@ import { LanguageProvider, useText } from '../../app/language/language.tsx'
 import type { Fetch } from '../../client.ts'
 import { appKit } from '../../components/content/kit.ts'
 import { Pending } from '../../components/social/controls.tsx'
+import { AppQueryClient } from '../../queries/query-client.ts'
 import { LinkPage } from './link-page.tsx'
 
 interface Props extends Omit<ReaderDeps, 'send'> {
@@ -27,7 +28,7 @@ const siteKit = { ...appKit, Page: undefined }
 /** Shows a link share without a session. The key stays in the URL fragment, and the browser decrypts. */
 export function LinkViewer({ language, ...props }: Props & Pick<ComponentProps<typeof LanguageProvider>, 'language'>) {
   const always = { networkMode: 'always' } as const
-  const [queries] = useState(() => new QueryClient({ defaultOptions: { queries: always, mutations: always } }))
+  const [queries] = useState(() => new AppQueryClient({ defaultOptions: { queries: always, mutations: always } }))
   return (
     <LanguageProvider language={language}>
       <QueryClientProvider client={queries}>

@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react'
-import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import css from '../../components/forms/note-editor.module.css'
 import { errorText } from '../../components/notice.tsx'
+import { useSavedDraft, withoutSaved } from '../../queries/drafts.ts'
 
 /** The node's note limit, in characters. */
 const longest = 100_000
@@ -19,11 +19,10 @@ interface NoteFormProps {
 /** A new-note form. Ctrl/⌘ Enter saves. */
 export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
   const text = useText()
-  const drafts = useDrafts()
-  const [value, setValue] = useDraft('note')
+  const [value = '', setValue] = useSavedDraft('note')
   const words = value.trim()
   const submit = () => {
-    if (words) save(words, () => drafts.markSaved('note', value))
+    if (words) save(words, () => setValue(withoutSaved(value)))
   }
   return (
     <form className={css.editor} onSubmit={handleSubmit(submit)}>
@@ -39,7 +38,7 @@ export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
         onKeyDown={(event) => {
           if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return
           event.preventDefault()
-          submit()
+          event.currentTarget.form?.requestSubmit()
         }}
       />
       {error && <p role="alert">{errorText(error, text)}</p>}

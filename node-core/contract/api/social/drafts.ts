@@ -10,7 +10,7 @@ export const drafts = defineMethods({
   'drafts.get': {
     ...base,
     http: 'GET /api/v1/drafts',
-    summary: 'Returns an unsent post or reply. The text is empty if there is none.',
+    summary: 'Returns an unsent post, reply, message or note. The text is empty if there is none.',
     reads: 'library',
     input: z.strictObject({ place }),
     output: z.object({ text: z.string() }),
@@ -18,7 +18,7 @@ export const drafts = defineMethods({
   'drafts.set': {
     ...base,
     http: 'POST /api/v1/drafts',
-    summary: 'Keeps an unsent post or reply. Empty text discards it. The newest 100 are kept.',
+    summary: 'Keeps an unsent post, reply, message or note. Empty text discards it. The newest 100 are kept.',
     reads: 'library',
     input: z.strictObject({ place, text: z.string().max(100_000) }),
     output: nothing,

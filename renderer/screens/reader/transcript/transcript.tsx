@@ -131,7 +131,7 @@ export function Transcript(props: {
 
   const returned = useRef(false)
   useEffect(() => {
-    if (!ready || returned.current) return
+    if (!ready || !resumeDraft || returned.current) return
     returned.current = true
     // Do not reopen a draft when following a link to a unit.
     if (goalUnit === undefined) resumeDraft()

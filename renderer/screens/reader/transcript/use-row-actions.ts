@@ -2,13 +2,12 @@ import { useQueryClient } from '@tanstack/react-query'
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
-import { useDrafts } from '../../../app/drafts-context.tsx'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { copyText } from '../../../components/copy-text.ts'
-import { noteDraft } from '../../../components/forms/note-editor.tsx'
 import { errorText } from '../../../components/notice.tsx'
 import type { Conversation } from '../../../queries/library/conversation.ts'
+import { useNoteDrafts } from '../../../queries/library/note-drafts.ts'
 import { type Target, useBeginEdit } from '../../../queries/library/notes.ts'
 import { useSetTag } from '../../../queries/library/tags.ts'
 import {
@@ -89,12 +88,14 @@ export function useRowActionsOf(parts: RowActionDeps) {
       void jump.go(index, { align: 'nearest' })
     }, failed)
   }
-  const drafts = useDrafts()
-  /** Reopens an unsaved note draft if its target is on this branch. */
-  const resumeDraft = () => {
-    const target = drafts.find(noteDraft(conversation.id))
-    if (target) edit({ kind: 'note', target: target as Target }, () => undefined)
-  }
+  const drafts = useNoteDrafts(conversation.id).texts
+  /** Reopens the newest note draft if its target is on this branch. Undefined while the drafts load. */
+  const resumeDraft =
+    drafts &&
+    (() => {
+      const [target] = Object.keys(drafts)
+      if (target && !editor) edit({ kind: 'note', target: target as Target }, () => undefined)
+    })
   /** Jumps to a note's target, switching branch if needed. */
   const goTo = (target: Target) => {
     if (target === conversation.id) return scroller.current?.scrollTo({ top: 0 })
