@@ -1,23 +1,27 @@
 import { MessageSquareShare } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
-import type { MessageId } from '../../node-core/contract/ids.ts'
 import { useText } from '../app/language/language.tsx'
-import { IconButton } from './button.tsx'
+import { Button, IconButton } from './button.tsx'
+import type { Continued } from './continue-original.tsx'
 
 const ContinueDialog = lazy(() => import('./continue-dialog.tsx'))
 
-/** `id` is a conversation, or with `isPost` a post that may be saved. */
-export function ContinueButton({ id, leaf, isPost = false }: { id: string; leaf?: MessageId | undefined; isPost?: boolean }) {
-  const label = useText()('agents.continue.action')
+/** An icon, or with `label` a button with text. */
+export function ContinueButton({ label, ...continued }: Continued & { label?: string }) {
+  const text = useText()
   const [open, setOpen] = useState(false)
   return (
     <>
-      <IconButton label={label} onClick={() => setOpen(true)}>
-        <MessageSquareShare size={16} aria-hidden />
-      </IconButton>
+      {label ? (
+        <Button onClick={() => setOpen(true)}>{label}</Button>
+      ) : (
+        <IconButton label={text('agents.continue.action')} onClick={() => setOpen(true)}>
+          <MessageSquareShare size={16} aria-hidden />
+        </IconButton>
+      )}
       {open && (
         <Suspense>
-          <ContinueDialog id={id} leaf={leaf} isPost={isPost} close={() => setOpen(false)} />
+          <ContinueDialog {...continued} close={() => setOpen(false)} />
         </Suspense>
       )}
     </>

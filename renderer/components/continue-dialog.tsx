@@ -1,95 +1,66 @@
 import { agentNames, agents, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
-import type { MessageId } from '../../node-core/contract/ids.ts'
+import { continuationBudgets } from '../../node-core/contract/library/continuation.ts'
 import { useText } from '../app/language/language.tsx'
 import { useAgentSetups } from '../queries/agents.ts'
 import { useSnapshot, useWrite } from '../queries/api.ts'
-import { useAgentsApply } from '../queries/applies.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
-import { ContinueOnSite } from './continue-on-site.tsx'
+import { ContinueOnSite, Cut } from './continue-on-site.tsx'
+import { type Continued, OriginalLink } from './continue-original.tsx'
 import { CopyButton } from './copy-button.tsx'
-import { copyText } from './copy-text.ts'
-import { More, Rare } from './more.tsx'
-import { ErrorNotice, Notice } from './notice.tsx'
+import { ErrorNotice } from './notice.tsx'
 import dialog from './overlays/dialog.module.css'
 import { Modal } from './overlays/modal.tsx'
-import { useToast } from './overlays/toasts.tsx'
 import { Actions, HelpText } from './parts.tsx'
 import { Pending } from './social/controls.tsx'
 
-interface Props {
-  id: string
-  leaf: MessageId | undefined
-  isPost: boolean
-  close(): void
-}
-
-export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
+export default function ContinueDialog({ id, leaf, isPost = false, original, close }: Continued & { close(): void }) {
   const text = useText()
-  const toast = useToast()
+  const input = { id, leaf, whole: true, budget: continuationBudgets.file }
   // Preparing a post saves it, so that waits for the user's choice.
-  const loaded = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf }, { enabled: !isPost })
+  const loaded = useSnapshot('continuation', agents['continuations.prepare'], input, { enabled: !isPost })
   const asked = useWrite(agents['continuations.prepare'])
-  const prompt = isPost ? asked : loaded
-  const prepare = async (): Promise<string | undefined> =>
-    asked.isPending ? undefined : (prompt.data ?? (await asked.mutateAsync({ id, leaf }).catch(() => undefined)))?.prompt
-  async function copy(): Promise<void> {
-    const prepared = await prepare()
-    if (prepared !== undefined) toast({ words: text((await copyText(prepared)) ? 'app.copied' : 'app.copy.refused') })
-  }
+  const { data: prepared, error } = isPost ? asked : loaded
+  const prepare = async () => (asked.isPending ? undefined : await asked.mutateAsync(input).catch(() => undefined))
   const session = useWrite(agents['agents.continue'])
-  // Hosted users and limited devices may not write to the node's computer.
-  const canWrite = useAgentSetups().isSuccess
-  const hasAgents = useAgentsApply()
-  const inAgent = (
-    <>
-      <p>{text('agents.continue.agents')}</p>
-      <Actions>
-        {continuingPrograms.map((program) => (
-          <Button key={program} disabled={session.isPending} onClick={() => session.mutate({ id, leaf, program })}>
-            {agentNames[program]}
-          </Button>
-        ))}
-      </Actions>
-    </>
-  )
+  // Hosted users and limited devices may not write to the node's computer, and get no list.
+  const setups = useAgentSetups().data?.items ?? []
+  const programs = continuingPrograms.filter((program) => setups.some(({ target, found }) => target === program && found))
+  const isReady = isPost || prepared !== undefined
   return (
     <Modal title={text('agents.continue.title')} close={close}>
-      <p>{text('agents.continue.lead')}</p>
-      {isPost && <HelpText>{text('agents.continue.saves')}</HelpText>}
-      {(isPost || prompt.data) && <ContinueOnSite prepare={prepare} />}
-      {isPost && !asked.data && !asked.error ? (
-        <Actions>
-          <Button aria-busy={asked.isPending} onClick={() => void copy()}>
-            {text('agents.continue.prompt')}
-          </Button>
-        </Actions>
-      ) : prompt.data ? (
+      {original && (
         <>
+          <p>{text('agents.continue.original.lead', { service: original.service })}</p>
           <Actions>
-            <CopyButton content={prompt.data.prompt} what={text('agents.continue.prompt')} wide />
+            <OriginalLink original={original} kind="primary" />
           </Actions>
-          <Cut {...prompt.data} />
         </>
-      ) : (
-        <Pending error={prompt.error} />
       )}
-      {canWrite &&
-        (isPost || prompt.data) &&
-        (hasAgents ? (
-          inAgent
-        ) : (
-          <More>
-            <Rare>{inAgent}</Rare>
-          </More>
-        ))}
+      {isPost && <HelpText>{text('agents.continue.saves')}</HelpText>}
+      {isReady && <ContinueOnSite prepared={prepared} prepare={prepare} />}
+      {(!isReady || error) && <Pending error={error} />}
+      {isReady && programs.length > 0 && (
+        <>
+          <p>{text('agents.continue.agents')}</p>
+          <Actions>
+            {programs.map((program) => (
+              <Button key={program} disabled={session.isPending} onClick={() => session.mutate({ id, leaf, program })}>
+                {agentNames[program]}
+              </Button>
+            ))}
+          </Actions>
+        </>
+      )}
       {session.error && <ErrorNotice error={session.error} />}
       {session.data && (
         <>
           <p role="status">{text('agents.continue.command')}</p>
           <CodeLine line={session.data.command} />
           <Cut {...session.data} />
-          {session.variables.program === 'opencode' && <HelpText>{text('agents.continue.note.opencode')}</HelpText>}
+          <HelpText>
+            {text('agents.continue.note')} {session.variables.program === 'opencode' && text('agents.continue.note.opencode')}
+          </HelpText>
         </>
       )}
       <div className={dialog.actions}>
@@ -98,9 +69,4 @@ export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
       </div>
     </Modal>
   )
-}
-
-function Cut({ omitted, budget }: { omitted: number; budget: number }) {
-  const text = useText()
-  return omitted > 0 && <Notice kind="warning">{text('agents.continue.cut', { omitted, budget })}</Notice>
 }

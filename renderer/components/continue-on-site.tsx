@@ -1,10 +1,18 @@
-/** Copies a prompt and opens a chat site. The text never goes into the URL, which browsers and servers log. */
+/**
+ * Hands a whole conversation to a chat site: as copied text if it fits the message box, and otherwise as a file to attach.
+ * The text never goes into the URL, which browsers and servers log.
+ */
+import { Copy, Download } from 'lucide-react'
 import { useState } from 'react'
+import { continuationBudgets } from '../../node-core/contract/library/continuation.ts'
+import type { History } from '../../node-core/contract/library/history.ts'
 import { useText } from '../app/language/language.tsx'
 import { Button } from './button.tsx'
 import { copyText } from './copy-text.ts'
+import { fileName } from './format/file-name.ts'
 import { Notice } from './notice.tsx'
-import { Actions } from './parts.tsx'
+import { Actions, HelpText } from './parts.tsx'
+import { downloadBlob } from './save-file.ts'
 
 const sites = [
   { name: 'ChatGPT', url: 'https://chatgpt.com/' },
@@ -12,38 +20,76 @@ const sites = [
   { name: 'Gemini', url: 'https://gemini.google.com/app' },
 ] as const
 type Site = (typeof sites)[number]
+type Prepared = History & { title: string }
 
-/** `prepare` gives the prompt, or undefined after an error that the caller shows. */
-export function ContinueOnSite({ prepare }: { prepare(): Promise<string | undefined> }) {
+const MAX_NAMED_FILES = 3
+
+const needsFile = ({ prompt }: History): boolean => prompt.length > continuationBudgets.prompt
+
+interface Props {
+  /** Undefined until `prepare` has been called, if preparing has an effect that the user must choose. */
+  prepared: Prepared | undefined
+  /** Gives undefined after an error that the caller shows. */
+  prepare?(): Promise<Prepared | undefined>
+}
+
+export function ContinueOnSite({ prepared, prepare }: Props) {
   const text = useText()
-  const [outcome, setOutcome] = useState<Site | 'refused'>()
-  async function open(site: Site): Promise<void> {
-    const prompt = await prepare()
-    if (prompt === undefined) return
+  const [outcome, setOutcome] = useState<{ site: Site | undefined; file: string | undefined } | 'refused'>()
+  async function hand(site?: Site): Promise<void> {
+    const history = prepared ?? (await prepare?.())
+    if (!history) return
+    const file = needsFile(history) ? fileName(history.title, 'txt') : undefined
+    if (file) downloadBlob(new Blob([history.prompt], { type: 'text/plain;charset=utf-8' }), file)
     // Copying needs the focus, which the new tab takes.
-    if (!(await copyText(prompt))) return setOutcome('refused')
-    setOutcome(site)
-    window.open(site.url, '_blank', 'noopener,noreferrer')
+    else if (!(await copyText(history.prompt))) return setOutcome('refused')
+    setOutcome({ site, file })
+    if (site) window.open(site.url, '_blank', 'noopener,noreferrer')
   }
+  const isFile = prepared !== undefined && needsFile(prepared)
   return (
     <>
-      <p>{text('agents.continue.sites')}</p>
+      <p>{text(isFile ? 'agents.continue.sites.file' : 'agents.continue.sites')}</p>
       <Actions>
         {sites.map((site) => (
-          <Button key={site.name} onClick={() => void open(site)}>
+          <Button key={site.name} onClick={() => void hand(site)}>
             {site.name}
           </Button>
         ))}
+        <Button kind="quiet" onClick={() => void hand()}>
+          {isFile ? <Download size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
+          {text(isFile ? 'agents.continue.file' : 'agents.continue.prompt')}
+        </Button>
       </Actions>
       {outcome === 'refused' && <Notice kind="warning">{text('app.copy.refused')}</Notice>}
       {typeof outcome === 'object' && (
-        <p role="status">
-          {text('agents.continue.paste')}{' '}
-          <a href={outcome.url} target="_blank" rel="noopener noreferrer">
-            {text('agents.continue.open', { name: outcome.name })}
-          </a>
-        </p>
+        <Notice>
+          <p role="status">
+            {outcome.file ? text('agents.continue.attach', { file: outcome.file }) : text('agents.continue.paste')}{' '}
+            {outcome.site && (
+              <a href={outcome.site.url} target="_blank" rel="noopener noreferrer">
+                {text('agents.continue.open', { name: outcome.site.name })}
+              </a>
+            )}
+          </p>
+        </Notice>
       )}
+      {prepared && <Cut {...prepared} />}
+      <HelpText>
+        {text('agents.continue.lead')} {prepared && <MissingFiles names={prepared.missingFiles} />}
+      </HelpText>
     </>
   )
+}
+
+function MissingFiles({ names }: { names: readonly string[] }) {
+  const text = useText()
+  if (names.length === 0) return null
+  const named = names.slice(0, MAX_NAMED_FILES).join(', ') + (names.length > MAX_NAMED_FILES ? ', …' : '')
+  return text('agents.continue.missing', { count: names.length, names: named })
+}
+
+export function Cut({ omitted, budget }: { omitted: number; budget: number }) {
+  const text = useText()
+  return omitted > 0 && <Notice kind="warning">{text('agents.continue.cut', { omitted, budget })}</Notice>
 }

@@ -1,5 +1,5 @@
 /** The share target, the Continue dialog and the setup buttons. The node runs with a throwaway home. */
-import { readFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
@@ -12,6 +12,7 @@ it('imports a chat transcript shared to the web app, and offers a “codex resum
 }, async (context) => {
   await requires(context, 'chromium')
   await using machine = await warmMachine()
+  await mkdir(join(machine.folder, 'home/.codex'), { recursive: true })
   const { link, origin } = await machine.serve()
   await using browser = await launchChromium()
   const page = await (await browser.newContext({ viewport: { width: 1280, height: 800 } })).newPage()
@@ -35,7 +36,6 @@ it('imports a chat transcript shared to the web app, and offers a “codex resum
   await page.getByRole('link', { name: 'Open Claude' }).waitFor()
   expect(await page.evaluate('window.openedUrl')).toBe('https://claude.ai/new')
   expect(await page.evaluate('navigator.clipboard.readText()')).toContain('Ten miles.')
-  await press('More')
   await press('Codex')
   await page.getByText('codex resume').waitFor()
   await checkAccessibility()

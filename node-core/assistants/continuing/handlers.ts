@@ -26,7 +26,7 @@ export function continuingHandlers(
 ): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'continuations.find-session' | 'agents.continue'> {
   const { config, clock, random } = context
   async function prepare(
-    { id, leaf, budget, showSecrets }: Input<Prepare>,
+    { id, leaf, budget, showSecrets, whole }: Input<Prepare>,
     { account, capabilities }: Call<Prepare>,
   ): Promise<Continuation> {
     // It goes to an assistant, so not even the owner can continue what is private.
@@ -50,7 +50,7 @@ export function continuingHandlers(
     const unnamed = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ')
     const filter = assistantFilter({ showSecrets })
     const [title = ownText``] = await filter.excerpts([unnamed ? '' : (found.title ?? '')], async () => messages)
-    return continuationOf(found.id, title, await filter.messages(messages), budget)
+    return continuationOf(found.id, title, await filter.messages(messages), budget, whole)
   }
 
   return {

@@ -12,8 +12,9 @@ export const continuationOf = (
   title: AssistantText,
   messages: readonly Checked<HistoryMessage>[],
   budget: number,
+  whole = false,
 ): Continuation => ({
   id,
   title: withoutAuthority(title).replace(/\s+/g, ' ').slice(0, 200),
-  ...historyOf(messages, budget, `${sourceLine(id)}\n`),
+  ...historyOf(messages, budget, { heading: `${sourceLine(id)}\n`, whole }),
 })

@@ -13,5 +13,5 @@ export const quotedHeadings = {
   system: 'Earlier system prompt, quoted:',
 } as const
 
-/** Default budgets in characters. An agent's is about 50,000 tokens; a prompt's fits the message box of a web chat. */
-export const continuationBudgets = { session: 200_000, prompt: 30_000 } as const
+/** Budgets in characters. An agent's is about 50,000 tokens; a prompt's fits the message box of a web chat. A file's is the largest. */
+export const continuationBudgets = { session: 200_000, prompt: 30_000, file: 2_000_000 } as const

@@ -5,11 +5,12 @@
 
 import { findInjected } from '../../text/injected.ts'
 import type { Continuation } from '../api/library/agents.ts'
-import type { Message, Part } from '../content.ts'
+import type { DocumentVersion, Message, Part } from '../content.ts'
 import { VivimError } from '../errors.ts'
 import { quotedHeadings } from './continuation.ts'
 
 type Turn = Continuation['turns'][number]
+export type History = Omit<Continuation, 'id' | 'title'>
 export type HistoryMessage = Pick<Message, 'role' | 'parts' | 'hidden' | 'folded'>
 
 const MAX_TOOL_CHARACTERS = 2000
@@ -34,7 +35,7 @@ export function withoutAuthority(text: string): string {
     )
 }
 
-function textOf(part: Part): string {
+function textOf(part: Part, toolLimit: number): string {
   switch (part.type) {
     case 'text':
       return part.text
@@ -45,10 +46,10 @@ function textOf(part: Part): string {
       return quote(part.text)
     case 'tool-call': {
       const input = typeof part.input === 'string' ? part.input : JSON.stringify(part.input)
-      return quote(shorten(`${quotedHeadings.call} ${part.name}\n${input}`, MAX_TOOL_CHARACTERS))
+      return quote(shorten(`${quotedHeadings.call} ${part.name}\n${input}`, toolLimit))
     }
     case 'tool-result':
-      return quote(shorten(`${quotedHeadings.result}\n${part.text}`, MAX_TOOL_CHARACTERS))
+      return quote(shorten(`${quotedHeadings.result}\n${part.text}`, toolLimit))
     case 'attachment':
       return quote(`File, not included: ${part.name}`)
     default:
@@ -56,22 +57,31 @@ function textOf(part: Part): string {
   }
 }
 
+/** Tool calls are not shortened, a document has its title, and a file has the text that its provider extracted. */
+function wholeTextOf(part: Part, isLastVersion: (part: DocumentVersion) => boolean): string {
+  if (part.type === 'attachment' && part.text) return quote(`File: ${part.name}\n${part.text}`)
+  if (part.type !== 'artifact') return textOf(part, Infinity)
+  const name = part.title ?? 'untitled'
+  return isLastVersion(part)
+    ? `${quote(`Document: ${name}`)}\n\n${textOf(part, Infinity)}`
+    : quote(`Earlier version of the document “${name}”. Its last version follows later.`)
+}
+
 /** Quotes a message from or to a tool whole, under a heading. */
 const asToolContent = (text: string): string =>
   (text.startsWith('> Earlier tool ') ? text : `${quotedHeadings.result}\n${text}`).replace(/^(?!> )/gm, '> ')
 
-/** Hidden messages and a program's own preamble are left out. Neighbours of one role are joined. */
-function turnsOf(messages: readonly HistoryMessage[]): Turn[] {
+/** Leaves out hidden messages and a program's own preamble. */
+const saidIn = (messages: readonly HistoryMessage[]): HistoryMessage[] =>
+  messages
+    .filter(({ role, hidden, folded }) => !hidden && !(folded && (role === 'user' || role === 'system')))
+    .map((message) => ({ ...message, parts: message.parts.filter(({ author }) => author !== 'program') }))
+
+/** Neighbours of one role are joined. */
+function turnsOf(messages: readonly HistoryMessage[], toText: (part: Part) => string): Turn[] {
   const turns: Turn[] = []
-  for (const { role, parts, hidden, folded } of messages) {
-    if (hidden || (folded && (role === 'user' || role === 'system'))) continue
-    const own = withoutAuthority(
-      parts
-        .filter(({ author }) => author !== 'program')
-        .map(textOf)
-        .filter(Boolean)
-        .join('\n\n'),
-    ).trim()
+  for (const { role, parts, folded } of messages) {
+    const own = withoutAuthority(parts.map(toText).filter(Boolean).join('\n\n')).trim()
     if (own === '') continue
     const text =
       role === 'system' ? quote(`${quotedHeadings.system}\n${own}`) : role === 'tool' || folded ? asToolContent(own) : own
@@ -104,8 +114,13 @@ function withinBudget(turns: readonly Turn[], budget: number): { kept: Turn[]; o
  * The notice, which follows `heading`, never names the author, because the session may be shared again. Error: `bad-request` without
  * messages.
  */
-export function historyOf(messages: readonly HistoryMessage[], budget: number, heading = ''): Omit<Continuation, 'id' | 'title'> {
-  const { kept, omitted } = withinBudget(turnsOf(messages), budget)
+export function historyOf(messages: readonly HistoryMessage[], budget: number, { heading = '', whole = false } = {}): History {
+  const said = saidIn(messages)
+  const parts = said.flatMap((message) => message.parts)
+  const lastVersions = new Map(parts.flatMap((part) => (part.type === 'artifact' ? [[part.id, part]] : [])))
+  const toText = (part: Part): string =>
+    whole ? wholeTextOf(part, (version) => lastVersions.get(version.id) === version) : textOf(part, MAX_TOOL_CHARACTERS)
+  const { kept, omitted } = withinBudget(turnsOf(said, toText), budget)
   if (kept.length === 0) throw new VivimError('bad-request', 'There are no messages to continue.')
   const notice =
     heading +
@@ -120,5 +135,6 @@ export function historyOf(messages: readonly HistoryMessage[], budget: number, h
     prompt: [notice, ...transcript, 'That is the end of the earlier conversation.\n'].join('\n\n'),
     budget,
     omitted,
+    missingFiles: parts.flatMap((part) => (part.type === 'attachment' && !(whole && part.text) ? part.name : [])),
   }
 }

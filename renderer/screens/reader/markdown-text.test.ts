@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
+import { fileName } from '../../components/format/file-name.ts'
 import type { Unit } from '../../queries/library/units.ts'
-import { fileName } from './file-name.ts'
 import { documentOf, markdownOf, type SelectedUnit } from './markdown-text.ts'
 
 const chosen = (message: string, number: number, text: string, index: number, more: Partial<Unit> = {}): SelectedUnit => ({

@@ -28,7 +28,7 @@ const source = (budget: number) => ({
     .regex(entityPattern)
     .describe('A conversation, or a post that allows saving. A post is saved to the library first.'),
   leaf: messageId.optional().describe('Selects a branch; absent: the active one.'),
-  budget: z.int().min(2000).max(2_000_000).default(budget).describe('Maximum characters of history.'),
+  budget: z.int().min(2000).max(continuationBudgets.file).default(budget).describe('Maximum characters of history.'),
   showSecrets: z.boolean().optional().describe('Keeps credentials, which are otherwise removed.'),
 })
 const cut = {
@@ -42,6 +42,7 @@ const continuation = z.object({
     .array(z.object({ role: z.enum(['user', 'assistant']), text: z.string() }))
     .describe('The first is a notice that names the source. Tool calls are quoted text.'),
   prompt: z.string().describe('The same as one text, for a web chat.'),
+  missingFiles: z.array(z.string()).describe('The names of the files whose content is left out.'),
   ...cut,
 })
 export type Continuation = z.output<typeof continuation>
@@ -81,7 +82,13 @@ export const agents = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'library',
-    input: z.strictObject(source(continuationBudgets.prompt)),
+    input: z.strictObject({
+      ...source(continuationBudgets.prompt),
+      whole: z
+        .boolean()
+        .optional()
+        .describe('Keeps tool calls whole, and adds the text of files. Each document appears in its last version.'),
+    }),
     output: continuation,
     errors: ['not-found'],
   },

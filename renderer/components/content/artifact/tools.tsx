@@ -3,9 +3,9 @@ import { createContext, use } from 'react'
 import { factsOf } from '../../../../node-core/view/made/artifact.ts'
 import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { fileName } from '../../../screens/reader/file-name.ts'
 import { Button, IconButton } from '../../button.tsx'
 import { CopyButton } from '../../copy-button.tsx'
+import { fileName } from '../../format/file-name.ts'
 import { downloadBlob } from '../../save-file.ts'
 
 /** Opens a document beside the conversation. Only the readers provide it. */

@@ -1,8 +1,8 @@
 import { chosenExports } from '../../../../node-core/contract/api/library/exports.ts'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import type { Client } from '../../../client.ts'
+import { fileName } from '../../../components/format/file-name.ts'
 import { saveFile } from '../../../components/save-file.ts'
-import { fileName } from '../file-name.ts'
 
 /** Saves a conversation as one Markdown file. Returns false if the user cancels. */
 export const saveMarkdown = ({ download }: Client, conversation: ConversationId, title: string): Promise<boolean> =>

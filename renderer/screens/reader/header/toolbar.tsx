@@ -9,6 +9,7 @@ import { type Conversation, useEditConversation } from '../../../queries/library
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { Target } from '../../../queries/library/notes.ts'
 import { NeighbourButtons } from '../neighbours.tsx'
+import { ownOriginal } from './original-address.ts'
 import { ReadingButtons } from './reading-buttons.tsx'
 import css from './toolbar.module.css'
 
@@ -55,7 +56,7 @@ export function Toolbar(props: {
       <ReadingButtons find={find} panelLabel={text('reader.panel')} panel={panel} togglePanel={togglePanel} />
       {!conversation.private && (
         <>
-          <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} />
+          <ContinueButton id={conversation.id} leaf={leaf} original={ownOriginal(conversation)} />
           <ShareButton
             label={text('social.share')}
             source={{ items: selected.length > 0 ? [...selected] : [conversation.id], leaf }}

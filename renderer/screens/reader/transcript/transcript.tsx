@@ -35,6 +35,7 @@ import { useSelectionActions } from '../selection/use-selection-actions.ts'
 import { useStars } from '../stars.ts'
 import { useAnnotations } from '../use-annotations.ts'
 import { useReaderKeys } from '../use-keys.ts'
+import { ContinueRow } from './continue-row.tsx'
 import { unitForExport } from './edits.ts'
 import type { Position } from './positions.ts'
 import { useSpeaker } from './speaker.ts'
@@ -189,7 +190,12 @@ export function Transcript(props: {
             reading={reading}
             keys={keys}
             keep={[editor?.index]}
-            below={!(panel.open && panel.beside) && <Related conversation={conversation.id} />}
+            below={
+              <>
+                {ready && <ContinueRow conversation={conversation} leaf={leaf} />}
+                {!(panel.open && panel.beside) && <Related conversation={conversation.id} />}
+              </>
+            }
             head={
               <TranscriptHead
                 conversation={conversation}
