@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../tests/kit/cleanup.ts'
 import { type HttpServer, type HttpServerOptions, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
+import { requires } from '../../tests/kit/requires.ts'
 import { didDocument, keysIn } from '../contract/did-document.ts'
 import { VivimError } from '../contract/errors.ts'
 import { Encoded } from '../contract/method.ts'
@@ -89,7 +90,8 @@ describe('the web UI', () => {
     }
   })
 
-  it('is served from its static folder, but requests for symlinks, dotfiles or paths outside the folder are refused', async () => {
+  it('is served from its static folder, but requests for symlinks, dotfiles or paths outside the folder are refused', async (context) => {
+    await requires(context, 'symlinks')
     const directory = testFolder()
     await mkdir(join(directory, 'page', 'assets'), { recursive: true })
     await writeFile(join(directory, 'secret.txt'), 'secret')

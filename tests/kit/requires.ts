@@ -4,6 +4,9 @@
  */
 
 import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readlinkSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, type TestContext } from 'vitest'
 import { chromiumMissing } from './browser/chromium.ts'
 import { screenMissing } from './browser/windowed.ts'
@@ -21,6 +24,20 @@ const has = (program: string): boolean => !spawnSync(program, ['--version'], { s
 function mailMissing(): string | undefined {
   if (process.getuid?.() !== 0) return 'Postfix needs root'
   return findProgram('postfix') && findProgram('dovecot') ? undefined : 'no Postfix or Dovecot on this machine'
+}
+
+function symlinksMissing(): string | undefined {
+  const folder = mkdtempSync(join(tmpdir(), 'vivim-link-'))
+  try {
+    symlinkSync('target', join(folder, 'link'))
+    // Wine reports success without making a link.
+    readlinkSync(join(folder, 'link'))
+    return undefined
+  } catch {
+    return 'this account cannot make symbolic links; on Windows, turn on Developer Mode'
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
 }
 
 /** Each check returns why its requirement is missing, or undefined. */
@@ -52,6 +69,7 @@ const requirements = {
   'release': async () => releaseMissing(),
   'terminal': async () => terminalMissing(),
   'launchers': async () => (has('gio') && has('xdg-open') ? undefined : 'no gio or xdg-open on this machine'),
+  'symlinks': async () => symlinksMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),
 } as const satisfies Record<string, () => Promise<string | undefined>>
 

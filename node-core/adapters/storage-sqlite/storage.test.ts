@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
+import { requires } from '../../../tests/kit/requires.ts'
 import type { Migration } from '../../ports/storage.ts'
 import { ensureFree, freeBytes } from './free-disk.ts'
 import type { CheckStage } from './job.ts'
@@ -48,12 +49,19 @@ async function endUncleanly(): Promise<void> {
 }
 
 describe('the database files', () => {
-  it('are accessible only to their owner, and have the app’s SQLite application_id', async () => {
+  it('are accessible only to their owner', async (context) => {
+    await requires(context, 'posix')
     const storage = await open()
     await fill(storage, 1)
     expect((await stat(directory)).mode & 0o777).toBe(0o700)
     for (const name of await readdir(directory))
       expect([name, (await stat(join(directory, name))).mode & 0o777]).toEqual([name, 0o600])
+    await storage[Symbol.asyncDispose]()
+  })
+
+  it('have the app’s SQLite application_id', async () => {
+    const storage = await open()
+    await fill(storage, 1)
     await storage[Symbol.asyncDispose]()
     expect((await readdir(directory)).sort()).toEqual(['lock.db', 'store.db'])
     expect(await pragma('application_id')).toBe(Buffer.from('VIVM').readInt32BE())
@@ -121,7 +129,8 @@ describe('opening a database', () => {
     expect((await fresh.facts()).schemaVersion).toBe(4)
   })
 
-  it('changes the data directory’s permissions to owner-only when other users can read the directory', async () => {
+  it('changes the data directory’s permissions to owner-only when other users can read the directory', async (context) => {
+    await requires(context, 'posix')
     await mkdir(directory)
     await chmod(directory, 0o755)
     await (await open())[Symbol.asyncDispose]()
@@ -146,7 +155,8 @@ describe('migrating a database', () => {
     expect(copy.pragma('user_version', { simple: true })).toBe(2)
     expect(copy.prepare(count).get()).toEqual({ n: 20 })
     copy.close()
-    expect((await stat(join(directory, 'backups', 'store-before-v4.db'))).mode & 0o777).toBe(0o600)
+    if (process.platform !== 'win32')
+      expect((await stat(join(directory, 'backups', 'store-before-v4.db'))).mode & 0o777).toBe(0o600)
   })
 
   it('loses no rows when a migration fails, and resumes from the failed migration at the next open', async () => {

@@ -3,6 +3,7 @@ import { mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../../tests/kit/cleanup.ts'
+import { requires } from '../../../../tests/kit/requires.ts'
 import type { ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
@@ -202,7 +203,8 @@ describe('opening a folder for an import', () => {
     expect(await textOf(source, 'b/deep/x.json')).toBe('[2]')
   })
 
-  it('does not list symlinks, and refuses to read a file that was replaced by a symlink after listing', async () => {
+  it('does not list symlinks, and refuses to read a file that was replaced by a symlink after listing', async (context) => {
+    await requires(context, 'symlinks')
     await put('a.json', '[1]')
     await put('dir/b.json', '[2]')
     await symlink('/etc/passwd', join(folder, 'out.json'))

@@ -2,6 +2,7 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync }
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../../tests/kit/cleanup.ts'
+import { requires } from '../../../../tests/kit/requires.ts'
 import { folderKit, session, turn } from '../../../../tests/kit/store/folders.ts'
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
@@ -124,7 +125,8 @@ describe('folders watched for automatic import', () => {
     await second.watching.close()
   })
 
-  it('import new exports of any name from a downloads folder, and no other files', async () => {
+  it('import new exports of any name from a downloads folder, and no other files', async (context) => {
+    await requires(context, 'symlinks')
     writeFileSync(join(downloads, 'before.json'), chatgpt('Before'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: downloads, kind: 'exports' }, false)
@@ -148,7 +150,8 @@ describe('folders watched for automatic import', () => {
     await watching.close()
   })
 
-  it('import an export that the browser unpacked in a downloads folder as one import', async () => {
+  it('import an export that the browser unpacked in a downloads folder as one import', async (context) => {
+    await requires(context, 'symlinks')
     const put = (path: string, text: string) => {
       const file = join(downloads, path)
       mkdirSync(dirname(file), { recursive: true })
@@ -281,7 +284,8 @@ describe('folders watched for automatic import', () => {
     await watching.close()
   })
 
-  it('import nothing through a symlink that points outside the folder, even a symlink created after the scan', async () => {
+  it('import nothing through a symlink that points outside the folder, even a symlink created after the scan', async (context) => {
+    await requires(context, 'symlinks')
     const secret = join(folder, 'secret')
     mkdirSync(secret)
     writeFileSync(join(secret, 's7.jsonl'), session('s7', 'Not for you'))
