@@ -9,6 +9,7 @@ import { entryKey } from './app/entry-state.ts'
 import { hostOf } from './app/host.ts'
 import { chosenLanguage } from './app/language/language.tsx'
 import { closeLayersOnBack } from './app/layers.ts'
+import { reloadWhenDatabaseIsLost } from './app/lost-database.ts'
 import { followKeyboard } from './app/on-screen-keyboard.ts'
 import { OwnFiles } from './app/own-files.ts'
 import { applyPreferences, loadPreferences } from './app/preferences.ts'
@@ -87,6 +88,13 @@ async function start(): Promise<void> {
   })
   const base = createClient(connection.fetch, session, () => (connection.isPlain() ? newRequest() : undefined))
   const install = createWorkerInstaller(navigator.serviceWorker, () => location.reload())
+  const onOpenFailure = reloadWhenDatabaseIsLost({
+    drafts,
+    storage: () => sessionStorage,
+    typed: () => [...document.querySelectorAll('textarea')].map(({ value }) => value),
+    now,
+    reload: () => location.reload(),
+  })
   const offline = createOffline({
     base,
     device,
@@ -107,6 +115,7 @@ async function start(): Promise<void> {
         sendLater: install.sendLater,
         keepsAll: () => keeper.current.keepsAll,
         onStats,
+        onOpenFailure,
         before,
       })
     },

@@ -1,6 +1,6 @@
 /**
  * Unsaved text, by key. Drafts survive navigation, and on desktop also reloads, because the main process has an in-memory
- * copy. They are never written to browser storage or disk.
+ * copy. They are never written to disk, and to browser storage only for the reload in `lost-database.ts`.
  */
 import { MAX_DRAFT_LENGTH } from '../../node-core/contract/desktop/shell.ts'
 import type { Host } from './host.ts'
@@ -8,6 +8,7 @@ import type { Host } from './host.ts'
 export interface Drafts {
   /** Empty if there is no draft. */
   text(place: string): string
+  all(): Record<string, string>
   /** An empty string removes the draft. */
   write(place: string, text: string): void
   /** Restores this window's drafts from the main process after unlock. */
@@ -38,6 +39,7 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
   })
   return {
     text: at,
+    all: () => Object.fromEntries(texts),
     write,
     async restore() {
       if (shared || !host.offers('drafts.load')) return

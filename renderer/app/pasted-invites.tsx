@@ -1,6 +1,7 @@
 import { lazy, Suspense, useEffect, useState } from 'react'
 import { findInvite } from '../../node-core/contract/social/invite-text.ts'
 import { inviteListeners, openInvite } from './open-invite.ts'
+import { pastedText } from './pasted-text.ts'
 
 const AddFriendDialog = lazy(async () => ({ default: (await import('../screens/network/add-friend.tsx')).AddFriendDialog }))
 const PastedLink = lazy(() => import('../screens/link/pasted-link.tsx'))
@@ -11,7 +12,7 @@ export function PastedInvites() {
   useEffect(() => {
     function onPaste(event: ClipboardEvent): void {
       const isWriting = event.target instanceof Element && event.target.closest('textarea, [contenteditable]')
-      if (!isWriting && openInvite(event.clipboardData?.getData('text') ?? '')) event.preventDefault()
+      if (!isWriting && openInvite(pastedText(event.clipboardData))) event.preventDefault()
     }
     inviteListeners.add(setInvite)
     window.addEventListener('paste', onPaste)

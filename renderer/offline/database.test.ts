@@ -4,6 +4,7 @@ import { openDatabase, removeDatabase } from './database.ts'
 
 afterEach(async () => {
   vi.unstubAllGlobals()
+  vi.restoreAllMocks()
   await removeDatabase()
 })
 
@@ -20,5 +21,22 @@ it('aborts a running write when the browser suspends the page, keeps finished on
   await expect(interrupted).rejects.toThrow()
   await put('later')
   expect(await database.pieces.toCollection().primaryKeys()).toEqual(['before', 'later'])
+  database.close()
+})
+
+it('reports the browser’s own error when a lost connection cannot be opened again', async () => {
+  const opening = vi.spyOn(indexedDB, 'open')
+  const failures: string[] = []
+  const database = await openDatabase(
+    (length) => crypto.getRandomValues(new Uint8Array(length)),
+    (error) => failures.push(String(error)),
+  )
+  const connection: IDBDatabase = opening.mock.results[0]?.value.result
+  opening.mockImplementation(() => {
+    throw new DOMException('Connection to Indexed Database server lost.', 'UnknownError')
+  })
+  connection.close()
+  await expect(database.pieces.count()).rejects.toThrow()
+  expect(failures).toContainEqual(expect.stringContaining('Indexed Database server lost'))
   database.close()
 })

@@ -79,14 +79,17 @@ const REOPEN_AFTER_MS = 1000
  * iOS closes the connection while the app is in the background, and may refuse to open it again right after the app resumes.
  * Dexie then fails every later request. This lets the next request after a pause open the connection again.
  */
-function reopenAfterFailures(database: Dexie): void {
+function reopenAfterFailures(database: Dexie, onFailure: (error: unknown) => void): void {
   const open = database.open.bind(database)
   const allowReopening = (): void => {
     if (database.hasFailed() && !database.hasBeenClosed()) database.close({ disableAutoOpen: false })
   }
   database.open = () => {
     const opening = open()
-    opening.catch(() => setTimeout(allowReopening, REOPEN_AFTER_MS))
+    opening.catch((error: unknown) => {
+      setTimeout(allowReopening, REOPEN_AFTER_MS)
+      onFailure(error)
+    })
     return opening
   }
 }
@@ -122,11 +125,14 @@ function abortWhenLeft(database: Dexie, signal: AbortSignal): void {
   globalThis.addEventListener?.('pagehide', abort, { signal })
 }
 
-/** Opens the database, creating it and its encryption key if needed. */
-export async function openDatabase(random: (length: number) => Uint8Array<ArrayBuffer>): Promise<Database> {
+/** Opens the database, creating it and its encryption key if needed. `onOpenFailure` also hears of later attempts to reopen it. */
+export async function openDatabase(
+  random: (length: number) => Uint8Array<ArrayBuffer>,
+  onOpenFailure: (error: unknown) => void = () => {},
+): Promise<Database> {
   // By default Chromium acknowledges writes before flushing. Saved changes must survive a power cut.
   const database = new Dexie(databaseName, { chromeTransactionDurability: 'strict' })
-  reopenAfterFailures(database)
+  reopenAfterFailures(database, onOpenFailure)
   const closing = new AbortController()
   abortWhenLeft(database, closing.signal)
   database.version(1).stores({

@@ -42,6 +42,7 @@ export interface LayerDeps {
   readonly sendLater: () => void
   /** Whether older conversations are kept too, and not only the newest, the starred and the opened. The default is true. */
   readonly keepsAll?: () => boolean
+  readonly onOpenFailure?: (error: unknown) => void
   /** Whether a cache existed before. */
   readonly before: boolean
   /** Called when statistics change. `content` is true if cached data changed too. `figures` is missing until they can be read. */
@@ -75,7 +76,7 @@ const startPatienceMs = 1500
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const { base, device, now, random, storage, locks, sendLater, keepsAll = () => true, before, onStats } = parts
-  const database = await openDatabase(random)
+  const database = await openDatabase(random, parts.onOpenFailure)
   const held = createOfflineCache(database)
   const outbox = createOutbox(database, held)
   const signer: Signer = { ...device, sign: (bytes) => sign(device, 'event', bytes) }

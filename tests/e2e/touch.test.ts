@@ -199,3 +199,20 @@ it('takes a file from the share sheet without the offline copy, and keeps nothin
     .first()
     .waitFor()
 })
+
+it('offers the file chooser when a share arrives as an empty form', async () => {
+  const action = new URL('/share-target/', page.url()).href
+  await page.goto('about:blank')
+  await page.evaluate((target) => document.body.appendChild(Object.assign(document.createElement('form'), target)).submit(), {
+    action,
+    method: 'POST',
+    enctype: 'multipart/form-data',
+  })
+  await page.getByText('What you shared did not arrive.').waitFor()
+  const buffer = Buffer.from('User: Why is the sky blue?\nAssistant: Scattering.')
+  await page.locator('input[data-kind=files]').setInputFiles({ name: 'sky.txt', mimeType: 'text/plain', buffer })
+  await page
+    .getByRole('link', { name: /sky\.txt/ })
+    .first()
+    .waitFor()
+})

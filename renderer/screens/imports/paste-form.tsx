@@ -11,6 +11,7 @@ import { speakerChoices } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
+import { pastedText, readClipboard } from '../../app/pasted-text.ts'
 import { Button } from '../../components/button.tsx'
 import { useIsTouch } from '../../components/hooks/use-media.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
@@ -63,8 +64,7 @@ export function PasteForm({
   const isTouch = useIsTouch()
   const [hasNoClipboard, setNoClipboard] = useState(false)
   async function paste(): Promise<void> {
-    // A page on plain HTTP has no clipboard, and the user may refuse it.
-    const given = (await navigator.clipboard?.readText().catch(() => '')) ?? ''
+    const given = await readClipboard(navigator.clipboard)
     setNoClipboard(given.trim() === '')
     save.reset()
     if (!opensInvite(given)) setPasted(given)
@@ -76,7 +76,7 @@ export function PasteForm({
         rows={3}
         value={pasted}
         onChange={(event) => setPasted(event.target.value)}
-        onPaste={(event) => opensInvite(event.clipboardData.getData('text')) && event.preventDefault()}
+        onPaste={(event) => opensInvite(pastedText(event.clipboardData)) && event.preventDefault()}
       />
       {choices.length > 0 && <SpeakerQuestion choices={choices} answer={answer} choose={setChosen} />}
       <Actions>

@@ -6,6 +6,7 @@ import { pickFiles } from '../../app/uploads/picking.ts'
 import { useUploads } from '../../app/uploads/uploads-context.tsx'
 import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Button } from '../../components/button.tsx'
+import { DropArea } from '../../components/forms/drop-area.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
@@ -39,7 +40,11 @@ export default function Paste() {
   useEffect(() => {
     if (shared) return
     taken ??= takeShare().catch(() => undefined)
-    void taken.then((form) => setShared(form ? sharedIn(form) : { text: '', files: [], isLost: true }))
+    void taken.then((form) => {
+      const { text, files } = sharedIn(form ?? new FormData())
+      // Chrome 153 on Android posts a valid form without the shared files.
+      setShared({ text, files, isLost: text === '' && files.length === 0 })
+    })
   }, [shared])
   // The shared text must not stay in the browser's history.
   useEffect(() => {
@@ -51,9 +56,12 @@ export default function Paste() {
     <Page>
       <PageHead title={text('extension.paste.title')} />
       {shared.isLost && (
-        <Notice kind="warning">
-          <p>{text('extension.shared.lost')}</p>
-        </Notice>
+        <>
+          <Notice kind="warning">
+            <p>{text('extension.shared.lost')}</p>
+          </Notice>
+          <DropArea chosen={() => navigate('/import', { replace: true })} />
+        </>
       )}
       <PasteAndShare initial={shared.text} kind="primary" />
       <RefusedLinks />

@@ -33,6 +33,7 @@ import { useNow } from '../../app/clock.tsx'
 import { takeBufferedKeys } from '../../app/commands/key-buffer.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { pastedText } from '../../app/pasted-text.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
@@ -183,7 +184,7 @@ export default function Palette({ close }: { close: () => void }) {
         <div
           className={css.field}
           onKeyDownCapture={onFieldKey}
-          onPaste={({ clipboardData }) => findInvite(clipboardData.getData('text')) && store.hide()}
+          onPaste={({ clipboardData }) => findInvite(pastedText(clipboardData)) && store.hide()}
         >
           <Search size={20} aria-hidden />
           <Combobox
