@@ -44,6 +44,8 @@ import { restartPreservesState } from './updates/idle.ts'
 import { restartFile } from './updates/restart.ts'
 import { createDrafts } from './windows/drafts.ts'
 import { guardSession } from './windows/guards.ts'
+import { createLoadReports } from './windows/load-reports.ts'
+import { startNetworkProbe } from './windows/network-probe.ts'
 import { scheme } from './windows/policy.ts'
 import { recover } from './windows/recovery.ts'
 import { guardUnsavedChanges } from './windows/unsaved-changes.ts'
@@ -105,9 +107,10 @@ export function createApp(
   const memory = session.fromPartition('window')
   guardSession(memory)
   const endpoints = { address: keyring.address, refused: node.refused }
+  const ui = { folder: join(out, 'renderer'), probe: startNetworkProbe() }
   memory.protocol.handle(
     scheme,
-    withCancellation((request, signal) => handleAppRequest(request, join(out, 'renderer'), endpoints, fetch, signal)),
+    withCancellation((request, signal) => handleAppRequest(request, ui, endpoints, fetch, signal)),
   )
 
   const kept = (name: string) => join(app.getPath('userData'), name)
@@ -150,6 +153,7 @@ export function createApp(
   preferences.onLanguage(menus.refresh)
   const files = createFiles({ node, windows, words })
   reportWindows(windows, reports, now)
+  const loads = createLoadReports(windows)
 
   const choices = createComputerSettings(kept('computer.json'))
   const pacing = createWorkPolicyController(node, choices, electronSystemMonitor(environment['DBUS_SYSTEM_BUS_ADDRESS']), later)
@@ -250,11 +254,16 @@ export function createApp(
     ...createSpelling(kept('spelling.json'), memory),
     ...createNotifications({ settings: notices, node, windows, words, later, send: fetch }),
   }
-  ipcMain.handle(shellChannels.call, (event, name: unknown, input: unknown) => dispatchShellCall(handlers, event, name, input))
+  ipcMain.handle(shellChannels.call, (event, name: unknown, input: unknown) => {
+    // The UI asks for this once it has rendered, whether or not the library is locked.
+    if (name === 'keys.state') loads.loaded(event.sender)
+    return dispatchShellCall(handlers, event, name, input)
+  })
 
   const follow = createLinks({ windows, files, words })
   const take = (handed: LaunchRequest) => {
-    if (handed.show === 'library') windows.show()
+    const shown = handed.show === 'library' ? windows.show() : undefined
+    if (handed.reportTo) loads.report(handed.reportTo, shown?.webContents)
     if (handed.show === 'capture') capture.open()
     follow(handed)
     if (handed.data !== undefined && handed.data !== (options.data ?? environment['VIVIM_DATA']))

@@ -14,6 +14,7 @@ const options = {
   'passphrase-file': { type: 'string' },
   'hidden': { type: 'boolean' },
   'capture': { type: 'boolean' },
+  'report-to': { type: 'string' },
 } as const
 
 /**
@@ -62,8 +63,9 @@ export function parseLaunchRequest(args: readonly string[], folder: string): Lau
   const { positionals, values } = parseArgs({ args: [...args], strict: false, options })
   const given = positionals.filter((one) => one !== '' && one.length <= limits.signs && !one.startsWith('-'))
   const isLink = (one: string): boolean => /^vivim:/i.test(one)
-  const data = values['data']
+  const { data, 'report-to': reportTo } = values
   return {
+    ...(typeof reportTo === 'string' && reportTo !== '' && { reportTo: resolve(folder, reportTo) }),
     ...(typeof data === 'string' && data !== '' && { data: resolve(folder, data) }),
     files: given
       .flatMap((one) => pathOf(one) ?? [])
@@ -91,7 +93,7 @@ export function parseSecondInstance(payload: unknown): LaunchRequest {
 }
 
 /** Options that are not carried over to a relaunch. */
-const shows = ['hidden', 'capture']
+const ofOneLaunch = ['hidden', 'capture', 'report-to']
 
 /**
  * Builds the relaunch arguments for requests that arrived during shutdown.
@@ -100,12 +102,13 @@ const shows = ['hidden', 'capture']
 export function relaunchArguments(args: readonly string[], late: readonly LaunchRequest[]): string[] {
   const { tokens } = parseArgs({ args: [...args], strict: false, options, tokens: true })
   const kept = tokens.flatMap((token) => {
-    if (token.kind !== 'option' || !token.rawName.startsWith('--') || shows.includes(token.name)) return []
+    if (token.kind !== 'option' || !token.rawName.startsWith('--') || ofOneLaunch.includes(token.name)) return []
     return token.value === undefined ? [token.rawName] : [`${token.rawName}=${token.value}`]
   })
   const show = late.find((one) => one.show !== 'nothing')?.show
   return [
     ...kept,
+    ...late.flatMap(({ reportTo }) => (reportTo ? [`--report-to=${reportTo}`] : [])),
     ...(show === 'library' ? [] : [show ? '--capture' : '--hidden']),
     '--',
     ...late.flatMap(({ files, links }) => [...files, ...links]),

@@ -15,6 +15,9 @@ export interface InstallPlace {
 /** The exit code of a step that ran and failed. Its reason is on the standard output. */
 export const STEP_REFUSED = 3
 
+/** Starts the name of the folder in which a new copy is packed and tried. That is beside the app, because a rename cannot leave its disk. */
+export const INSTALLING = '.vivim-installing-'
+
 export function userFolders(variables: Variables, platform: NodeJS.Platform) {
   const given = (name: string): string | undefined => (isAbsolute(variables[name] ?? '') ? variables[name] : undefined)
   const home = given(platform === 'win32' ? 'USERPROFILE' : 'HOME') ?? homedir()

@@ -7,6 +7,8 @@ export interface LaunchRequest {
   readonly links: readonly string[]
   /** The requested data directory, if any. */
   readonly data?: string
+  /** The folder in which `npm start` waits for a `StartReport`. */
+  readonly reportTo?: string
   /** Which window to show. */
   readonly show: 'library' | 'capture' | 'nothing'
 }

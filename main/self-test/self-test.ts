@@ -15,6 +15,7 @@ import { createApp, type SystemServices } from '../app.ts'
 import { checkOsKeychain } from '../keys/self-test.ts'
 import { createLaunchQueue } from '../lifetime/launch-queue.ts'
 import { serveHelperProcesses } from '../node/helper-processes.ts'
+import { runPage } from './running-page.ts'
 
 const POLL_MS = 100
 const MCP_REQUESTS = [
@@ -134,6 +135,7 @@ export async function runSelfTest(
     app.on('will-quit', (event) => event.defaultPrevented || exit())
     await waitForWelcome(signal)
   })
+  await check('running page', ['window'], runPage)
   await check('MCP', ['window'], async (signal) => {
     if (variables['PORTABLE_EXECUTABLE_FILE'])
       return { unavailable: 'The portable app gets no standard input. Install VIVIM to use it from agent programs.' }

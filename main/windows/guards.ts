@@ -1,12 +1,15 @@
 /** Security restrictions for all web contents. */
 import { app, type Session, shell } from 'electron'
-import { isPermissionAllowed, mayNavigate, mayOpenOutside } from './policy.ts'
+import { isPermissionAllowed, mayNavigate, mayNavigateFrame, mayOpenOutside } from './policy.ts'
 
 /** Blocks external navigation, popups and webviews. Web and mail links open in the default app. */
 export function guardContents(): void {
   app.on('web-contents-created', (_, contents) => {
     contents.on('will-navigate', (event) => {
       if (!mayNavigate(event.url)) event.preventDefault()
+    })
+    contents.on('will-frame-navigate', (event) => {
+      if (!event.isMainFrame && !mayNavigateFrame(event.url)) event.preventDefault()
     })
     contents.on('will-redirect', (event) => {
       if (!mayNavigate(event.url)) event.preventDefault()

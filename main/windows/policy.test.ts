@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { pageHeadersOf } from '../../node-core/contract/http/page-policy.ts'
-import { headersOf, isPermissionAllowed, mayNavigate, mayOpenOutside, mediaTypeOf, routeOf } from './policy.ts'
+import {
+  headersOf,
+  headersWithProbe,
+  isPermissionAllowed,
+  mayNavigate,
+  mayNavigateFrame,
+  mayOpenOutside,
+  mediaTypeOf,
+  routeOf,
+} from './policy.ts'
 
 describe('the app window’s security policy', () => {
   it('allows navigation to the app’s own screens, but not to its API, its assets or any other URL', () => {
@@ -118,4 +127,19 @@ describe('the app window’s security policy', () => {
     expect(mediaTypeOf('assets/a.map')).toBeUndefined()
     expect(mediaTypeOf('noextension')).toBeUndefined()
   })
+})
+
+it('lets only the UI and its check frame reach the network probe', () => {
+  const probe = 'http://127.0.0.1:1234'
+  for (const path of ['index.html', 'artifact-check.html'])
+    expect(headersWithProbe(path, probe)['content-security-policy']).toContain(`connect-src 'self' ${probe};`)
+  for (const path of ['artifact-live.html', 'artifact-still.html', 'service-worker.js'])
+    expect(headersWithProbe(path, probe)).toEqual(headersOf(path))
+})
+
+it('lets a frame load the pages for artifacts, but not the API or the UI', () => {
+  for (const path of ['artifact-live.html', 'artifact-check.html#probe'])
+    expect(mayNavigateFrame(`app://vivim/${path}`)).toBe(true)
+  for (const url of ['app://vivim/api/v1/conversations', 'app://vivim/', 'https://example.org/artifact-live.html'])
+    expect(mayNavigateFrame(url)).toBe(false)
 })

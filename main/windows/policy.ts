@@ -1,5 +1,5 @@
 /** Navigation, permission and routing rules for the renderer. Deny by default. */
-import { pageHeadersOf } from '../../node-core/contract/http/page-policy.ts'
+import { isFramePage, PROBE_HEADER, pageHeadersOf } from '../../node-core/contract/http/page-policy.ts'
 
 export const scheme = 'app'
 export const pageOrigin = `${scheme}://vivim`
@@ -13,6 +13,12 @@ const isOwn = (url: string): boolean => {
 export const mayNavigate = (url: string): boolean => {
   const route = routeOf(url)
   return route.to === 'page' && route.path === 'index.html'
+}
+
+/** A model-written page can navigate its frame. The app would send a request for `/api/` to the node with the user's session. */
+export const mayNavigateFrame = (url: string): boolean => {
+  const route = routeOf(url)
+  return route.to === 'page' && isFramePage(`/${route.path}`)
 }
 
 /** Whether a URL may be opened in the default browser or mail app. */
@@ -64,6 +70,14 @@ export const headersOf = (path: string): Readonly<Record<string, string>> => ({
   'cross-origin-resource-policy': 'same-origin',
   ...pageHeadersOf(`/${path}`),
 })
+
+/** Lets the UI and its check frame reach `probe` (see `network-probe.ts`), and tells the UI that address. */
+export function headersWithProbe(path: string, probe: string | undefined): Readonly<Record<string, string>> {
+  const headers = headersOf(path)
+  if (!probe || (path !== 'index.html' && path !== 'artifact-check.html')) return headers
+  const policy = (headers['content-security-policy'] ?? '').replace("connect-src 'self'", `connect-src 'self' ${probe}`)
+  return { ...headers, 'content-security-policy': policy, [PROBE_HEADER]: probe }
+}
 
 const mediaTypes: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',

@@ -8,7 +8,7 @@ import { standIn } from '../electron/launch.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('tests the node, opens a window and speaks MCP, without creating the user’s library or profile', {
+it('tests the node, opens a window, runs a page and speaks MCP, without creating the user’s library or profile', {
   timeout: 400_000,
 }, async (context) => {
   await requires(context, 'chromium')
@@ -30,7 +30,7 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   const { stdout } = await promisify(execFile)(process.execPath, app, { env }).catch((error) =>
     expect.fail(error.stdout + error.stderr),
   )
-  for (const part of ['large share', 'ONNX Runtime', 'hook', 'MCP call', 'window', 'MCP'])
+  for (const part of ['large share', 'ONNX Runtime', 'hook', 'MCP call', 'window', 'running page', 'MCP'])
     expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
   expect(await readFile(report, 'utf8')).toBe(stdout)
   const files = await readdir(machine.folder, { recursive: true })

@@ -6,6 +6,9 @@
  * Invariant: nested frames (srcdoc, about:blank, javascript:) inherit the policy.
  */
 
+/** Names the address that the check must try, where the UI's own files do not come over the network. */
+export const PROBE_HEADER = 'vivim-network-probe'
+
 /** The CSP for the UI and its workers. Only the node's own files can be framed. */
 export const pagePolicy = [
   "default-src 'none'",
@@ -26,7 +29,7 @@ export const pagePolicy = [
 /** sha256 of the one script in `renderer/public/artifact-still.html`, which the build copies to `artifact-live.html`; a test compares. */
 export const artifactScript = 'sha256-HIZkpgjXQE6BPcMZe3fYFWmO7h9SGvX/vpcCeKJlaRc='
 /** sha256 of the one script in `renderer/public/artifact-check.html`; a test compares. */
-export const checkScript = 'sha256-zDzVZ3r6BP0NeuDyQ2LhNg3cpgTtqJIQAJGgq4CYyf0='
+export const checkScript = 'sha256-r6UGExsMOcWhbr46Vf8kgfCn6lmbgGWAVDO2SSwGbs4='
 
 const artifactPolicy = (scripts: string): string =>
   [
@@ -80,6 +83,8 @@ function policyOf(path: string): string {
   return dialingWorker.test(path) ? dialingPolicy : diagramWorker.test(path) ? diagramPolicy : pagePolicy
 }
 
+export const isFramePage = (path: string): boolean => Object.hasOwn(frames, path)
+
 /** Security headers for a UI file. `path` starts with a slash. */
 export const pageHeadersOf = (path: string): Readonly<Record<string, string>> => ({
   'content-security-policy': policyOf(path),
@@ -87,5 +92,5 @@ export const pageHeadersOf = (path: string): Readonly<Record<string, string>> =>
   'x-dns-prefetch-control': 'off',
   // The UI also serves link shares, which must stay out of search engines.
   'x-robots-tag': 'noindex, nofollow',
-  ...(Object.hasOwn(frames, path) ? frames[path] : {}),
+  ...(isFramePage(path) ? frames[path] : {}),
 })

@@ -1,0 +1,21 @@
+/**
+ * The file in which the app tells `npm start` whether its window has loaded. A pipe would not do: macOS starts the app itself, and
+ * a running app may take over the launch. The start script uses this module too.
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { attempt } from '../../node-core/contract/attempt.ts'
+
+const startReport = z.object({ failure: z.string().optional() })
+export type StartReport = z.output<typeof startReport>
+
+const NAME = 'vivim-start-report.json'
+
+/** The folder comes from a command line, so this never replaces a file. */
+export const writeStartReport = (folder: string, report: StartReport): void =>
+  attempt(() => writeFileSync(join(folder, NAME), JSON.stringify(report), { flag: 'wx' }))
+
+/** Undefined until the whole report is there. */
+export const readStartReport = (folder: string): StartReport | undefined =>
+  attempt(() => startReport.parse(JSON.parse(readFileSync(join(folder, NAME), 'utf8'))))
