@@ -31,6 +31,10 @@ export async function distCheck() {
 export async function makePackages() {
   const system = process.platform
   if (!isTarget(system)) fail(`Packages are made on ${Object.keys(targets).join(', ')}, not on ${system}.`)
+  if (system === 'linux' && spawnSync('rpmbuild', ['--version']).error)
+    fail(
+      'The rpm packages need rpmbuild: install the package “rpm” or “rpm-build”. To install VIVIM on this computer, run “npm start”.',
+    )
   // CI passes a missing secret as an empty variable, which electron-builder would read as a file name.
   for (const [name, value] of Object.entries(process.env)) if (value === '' && /CSC_|^APPLE_/.test(name)) delete process.env[name]
   const adHoc = system === 'darwin' && !process.env['CSC_LINK'] && !process.env['CSC_NAME']

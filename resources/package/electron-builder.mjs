@@ -1,5 +1,6 @@
 // @ts-check
 // electron-builder configuration. Packs the folder prepared by stage.mjs unchanged.
+import { createRequire } from 'node:module'
 import { nativeEndings } from './packed.mjs'
 import { fuses, product } from './product.mjs'
 
@@ -47,6 +48,12 @@ const depends = {
     '(mesa-libgbm or libgbm1)',
   ],
 }
+/**
+ * Given the identity `-`, electron-builder prefers any certificate that has a hyphen in its name.
+ * @type {(options: object) => Promise<void>}
+ */
+const signAdHoc = (options) =>
+  createRequire(import.meta.url)('app-builder-lib/out/codeSign/macCodeSign.js').sign({ ...options, identity: '-' })
 const summary = 'Keep your AI conversations, and share them with friends'
 
 /**
@@ -115,7 +122,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     minimumSystemVersion: '13.0',
     hardenedRuntime: true,
     gatekeeperAssess: false,
-    ...(adHoc && { identity: '-' }),
+    ...(adHoc && { identity: '-', sign: signAdHoc }),
     entitlements: entitlements(adHoc),
     entitlementsInherit: entitlements(adHoc),
     notarize: notarise,

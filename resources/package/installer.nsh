@@ -5,6 +5,10 @@
 !define EXPORTS "Software\Classes\VIVIM.Export"
 
 !macro customInstall
+  # See `allowSandboxToRead` in resources/scripts/windows-checks.mjs.
+  nsExec::Exec '"$SYSDIR\icacls.exe" "$INSTDIR" /grant *S-1-15-2-2:(OI)(CI)(RX)'
+  Pop $0
+
   WriteRegStr SHELL_CONTEXT "${LINKS}" "" "URL:VIVIM"
   WriteRegStr SHELL_CONTEXT "${LINKS}" "URL Protocol" ""
   WriteRegStr SHELL_CONTEXT "${LINKS}\DefaultIcon" "" "$appExe,0"

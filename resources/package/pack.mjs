@@ -6,7 +6,9 @@ import { basename, join, relative } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
 import { configuration } from './electron-builder.mjs'
 import { lockedPackage } from './lock.mjs'
+import { setOwnUuid } from './mac-uuid.mjs'
 import { inspectPacked } from './packed.mjs'
+import { product } from './product.mjs'
 
 // Named ESM imports cannot see this CommonJS module's getters.
 /** @type {typeof import('electron-builder')} */
@@ -47,6 +49,7 @@ export async function pack(system, { app, output, only, entry, overrides, ...res
       afterPack({ packager, appOutDir }) {
         const findings = inspectPacked(join(packager.getResourcesDir(appOutDir), 'app.asar'), app)
         if (findings.length > 0) throw new Error(`The packed files differ from the staged files:\n${findings.join('\n')}`)
+        if (system === 'darwin') setOwnUuid(join(appOutDir, `${product.name}.app/Contents/MacOS`, product.name), product.id)
       },
     },
   })

@@ -9,17 +9,18 @@ import { createRequire } from 'node:module'
 import { homedir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { installPlace, STEP_REFUSED } from '../../main/install/place.ts'
+import { INSTALLING, installPlace, STEP_REFUSED } from '../../main/install/place.ts'
 import { rename } from '../../node-core/adapters/rename.ts'
 import { attempt } from '../../node-core/contract/attempt.ts'
 import { filesIn } from '../package/stage.mjs'
 import { installedApp } from './app-found.mjs'
+import { causeIn } from './app-watch.mjs'
+import { profileRemoval } from './linux-sandbox.mjs'
 import { cache, environmentWithoutPath, outerPath, pinnedNode, root, runNode, say } from './runtime.mjs'
+import { allowSandboxToRead } from './windows-checks.mjs'
 
 export const place = installPlace(process.env, process.platform)
 const parent = dirname(place.folder)
-/** Work happens beside the app, because a rename cannot leave its disk. The name ends with the process's id. */
-const WORK = '.vivim-installing-'
 const ASIDE = 'earlier'
 const log = join(cache, 'install.log')
 const STEP_TIMEOUT_MS = 120_000
@@ -49,10 +50,7 @@ function openLog() {
 }
 
 /** @param {string} what */
-function failure(what) {
-  const [cause = ''] = /^.*(?:error|fatal|⨯).*$/im.exec(readFileSync(log, 'utf8')) ?? []
-  return new Error([what, cause.trim().slice(0, 400), `Details: ${log}`].filter(Boolean).join('\n'))
-}
+const failure = (what) => new Error([what, causeIn(log), `Details: ${log}`].filter(Boolean).join('\n'))
 
 /**
  * Runs a step of `main/install/steps.ts`, and returns what it printed.
@@ -79,7 +77,7 @@ function step(folder, args) {
 export function cleanUp() {
   for (const folder of [parent, cache])
     for (const name of attempt(() => readdirSync(folder)) ?? []) {
-      if (!name.startsWith(WORK) || attempt(() => process.kill(Number(name.slice(WORK.length)), 0))) continue
+      if (!name.startsWith(INSTALLING) || attempt(() => process.kill(Number(name.slice(INSTALLING.length)), 0))) continue
       const aside = join(folder, name, ASIDE)
       if (existsSync(aside) && !existsSync(place.folder)) renameSync(aside, place.folder)
       attempt(() => rmSync(join(folder, name), gone))
@@ -111,11 +109,12 @@ async function packInto(work, local) {
  * @param {{ build: string, options: string[] }} local
  */
 export async function replaceApp(local) {
-  const work = join(parent, `${WORK}${process.pid}`)
+  const work = join(parent, `${INSTALLING}${process.pid}`)
   const earlier = JSON.stringify(installedApp())
   mkdirSync(work, { recursive: true })
   try {
     const packed = await packInto(work, local)
+    allowSandboxToRead(packed)
     // The library's key may be in the keychain. An app that cannot load that module could not open the library.
     const needsKeychain = attempt(() => createRequire(import.meta.url)('@napi-rs/keyring')) ? ['--needs-keychain'] : []
     if (earlier) say('If VIVIM is running, it now quits.')
@@ -139,21 +138,26 @@ export const registerApp = (/** @type {{ atLogin: boolean }} */ { atLogin }) =>
   void step(place.folder, ['--install-step=register', ...(atLogin ? ['--at-login'] : [])])
 
 /**
- * Opens the installed app so that it outlives the terminal.
+ * Starts the installed app so that it outlives the terminal.
  * @param {string[]} args with absolute paths
+ * @param {string} errorLog gets the app's standard error
  */
-export async function openApp(args) {
+export function launchApp(args, errorLog) {
   // macOS would otherwise ask for permissions in the terminal's name.
   const [program, ...first] =
-    process.platform === 'darwin' ? ['open', '-n', '-a', place.folder, '--args'] : [join(place.folder, place.executable)]
+    process.platform === 'darwin'
+      ? ['open', '-n', '-a', place.folder, '--stderr', errorLog, '--args']
+      : [join(place.folder, place.executable)]
+  const errors = openSync(errorLog, 'a')
   const app = spawn(program ?? '', [...first, ...args], {
     cwd: homedir(),
     env: appEnvironment(),
     detached: true,
-    stdio: 'ignore',
+    stdio: ['ignore', 'ignore', errors],
   })
-  await once(app, 'spawn')
+  closeSync(errors)
   app.unref()
+  return app
 }
 
 /** @returns {number} the exit code */
@@ -166,6 +170,8 @@ export function uninstallApp() {
   try {
     say(step(place.folder, ['--uninstall']))
     say('If you connected agents in the app, “npm run -s vivim -- setup --undo” removes VIVIM from their settings.')
+    const removal = profileRemoval()
+    if (removal) say(removal)
     return 0
   } catch (error) {
     say(`VIVIM was not removed. ${error instanceof Error ? error.message : error}`)

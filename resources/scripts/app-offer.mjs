@@ -1,16 +1,22 @@
 // @ts-check
 // Decides whether `npm start` installs the app, refreshes it or leaves it alone, and says what happened.
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { devNull } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { argumentsOf, changeInstalledOptions, optionsOf, parseLaunchRequest, relaunchArguments } from '../../main/options.ts'
 import { dataDirectoryOf } from '../../node-core/config/folders.ts'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { compareVersions } from '../../node-core/contract/versions.ts'
 import { installedApp, separateApp } from './app-found.mjs'
-import { buildId, cleanUp, openApp, place, Refusal, registerApp, replaceApp } from './app-install.mjs'
+import { buildId, cleanUp, launchApp, place, Refusal, registerApp, replaceApp } from './app-install.mjs'
+import { NoWindow, untilLoaded } from './app-watch.mjs'
+import { installProblem } from './linux-sandbox.mjs'
 import { cache, callerFolder, root, say } from './runtime.mjs'
 
 const declined = join(cache, 'install-declined')
+const FIRST_VERSION_THAT_REPORTS = '0.9.0'
 const LATER = '“npm start -- --install” installs VIVIM with a launcher, invite links and start at login.'
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
@@ -30,6 +36,16 @@ function libraryOptions(args) {
     ...given,
   }
 }
+
+/**
+ * The arguments that select the library which the app would have opened.
+ * @param {string[]} args
+ * @param {boolean} mayBeInstalled
+ */
+export const libraryArguments = (args, mayBeInstalled) =>
+  attempt(() =>
+    changeInstalledOptions(argumentsOf(libraryOptions(args)), (mayBeInstalled && installedApp()?.options) || [], callerFolder),
+  ) ?? args
 
 /** @param {string | undefined} library the data folder, unless it is the usual one */
 async function agreesToInstall(library) {
@@ -69,6 +85,11 @@ async function prepare(options, isAsked) {
     if (earlier) say('“npm run uninstall-app” removes the copy that “npm start” installed earlier.')
     return false
   }
+  const problem = installProblem()
+  if (problem) {
+    say(problem)
+    return false
+  }
   if (earlier && compareVersions(earlier.version, version) > 0) {
     say(`VIVIM ${earlier.version} is installed, which is newer than this checkout’s ${version}. It stays, and opens.`)
     return true
@@ -103,7 +124,7 @@ async function prepare(options, isAsked) {
 }
 
 /**
- * Returns whether the installed app was opened. If not, the caller opens the checkout's.
+ * Returns whether the installed app was opened. If not, the caller opens the checkout's. Throws `NoWindow`.
  * @param {string[]} args for the app
  * @param {boolean} isAsked the user gave `--install`
  */
@@ -111,10 +132,20 @@ export async function openInstalled(args, isAsked) {
   try {
     const options = libraryOptions(args)
     if (!(await prepare(options, isAsked))) return false
-    await openApp(relaunchArguments([...args, ...argumentsOf(options)], [parseLaunchRequest(args, callerFolder)]))
-    say('VIVIM is opening. You can close this terminal.')
+    const request = parseLaunchRequest(args, callerFolder)
+    /** @type {(log: string, more?: { reportTo: string }) => import('node:child_process').ChildProcess} */
+    const launch = (log, more) => launchApp(relaunchArguments([...args, ...argumentsOf(options)], [{ ...request, ...more }]), log)
+    if (compareVersions(installedApp()?.version ?? version, FIRST_VERSION_THAT_REPORTS) < 0) {
+      await once(launch(devNull), 'spawn')
+      say('The earlier VIVIM was started. If no window appears, run “npm start -- --headless”.')
+      return true
+    }
+    say('Opening VIVIM …')
+    await untilLoaded((reportTo, log) => launch(log, { reportTo }))
+    say('VIVIM is open. You can close this terminal.')
     return true
   } catch (error) {
+    if (error instanceof NoWindow) throw error
     const what = installedApp() ? 'The installed app could not be opened' : 'VIVIM could not be installed'
     say(`${what}, so it runs from the checkout until you close this terminal. ${reasonOf(error)}`)
     say('“npm start -- --install” tries again.')

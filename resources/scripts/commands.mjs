@@ -11,6 +11,7 @@ import { cache, callerFolder, fail, root, runNode, say } from './runtime.mjs'
 import { start } from './start.mjs'
 import { test } from './test.mjs'
 import { verify } from './verify.mjs'
+import { appControlProblem } from './windows-checks.mjs'
 
 /** @type {Record<string, (args: string[]) => Promise<number>>} */
 const commands = {
@@ -125,4 +126,6 @@ async function screens(/** @type {string[]} */ args) {
 const [name = '', ...args] = process.argv.slice(2)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 if (!command) fail(`Usage: node run.mjs ${Object.keys(commands).join(' | ')}`)
+const appControl = /^(start|test|build|demo)/.test(name) ? appControlProblem() : undefined
+if (appControl) say(appControl)
 process.exitCode = await command(args)

@@ -3,6 +3,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cache, pinnedEnvironment, pinnedNode, root, run, say } from './runtime.mjs'
+import { allowSandboxToRead } from './windows-checks.mjs'
 
 const folder = join(root, 'node_modules/electron')
 /** Enough for 120 MB at 0.5 Mbit/s. */
@@ -65,7 +66,10 @@ export async function fetchElectron() {
     )
   })
   const path = electronBinary()
-  if (path) return path
+  if (path) {
+    allowSandboxToRead(join(folder, 'dist'))
+    return path
+  }
   const [cause = 'The download did not finish.'] = /^\w*Error\b.*/m.exec(readFileSync(log, 'utf8')) ?? []
   say(`Electron could not be fetched, so the node runs without a window. The next start tries again.\n${cause}\nDetails: ${log}`)
   return undefined

@@ -64,9 +64,15 @@ export function environmentWithoutPath() {
  * @param {import('node:child_process').SpawnOptions} [options]
  * @returns {Promise<number>}
  */
-export function run(command, args, options) {
+export const run = (command, args, options) => inForeground(spawn(command, args, { stdio: 'inherit', cwd: root, ...options }))
+
+/**
+ * Like `run`, for a program that has been started.
+ * @param {import('node:child_process').ChildProcess} child
+ * @returns {Promise<number>}
+ */
+export function inForeground(child) {
   return new Promise((resolve) => {
-    const child = spawn(command, args, { stdio: 'inherit', cwd: root, ...options })
     /** @param {NodeJS.Signals} signal */
     const forward = (signal) => {
       // A terminal sends Ctrl-C to the whole process group. A second SIGINT would force an immediate exit.
@@ -82,7 +88,7 @@ export function run(command, args, options) {
       resolve(code)
     }
     child.on('error', (error) => {
-      say(`${command} did not start: ${error.message}`)
+      say(`${child.spawnfile} did not start: ${error.message}`)
       end(1)
     })
     child.on('exit', (code, signal) => end(code ?? 128 + (signal ? constants.signals[signal] : 0)))

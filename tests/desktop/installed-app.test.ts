@@ -73,7 +73,10 @@ it('installs the app when the offer is accepted, and leaves it running after the
 
 it('neither packs nor restarts the app while the checkout is unchanged', slow, async () => {
   const [before] = user.apps()
-  expect(await user.start(user.npm('start')).ended).toEqual({ code: 0, said: 'VIVIM is opening. You can close this terminal.\n' })
+  expect(await user.start(user.npm('start')).ended).toEqual({
+    code: 0,
+    said: 'Opening VIVIM …\nVIVIM is open. You can close this terminal.\n',
+  })
   await opens({ pid: before?.pid })
 })
 
@@ -107,6 +110,25 @@ it('replaces the running app after the checkout has changed', slow, async () => 
   await opens({ ...withWindow, pid: expect.toSatisfy((pid) => pid !== running?.pid) })
   expect(build()).not.toBe(before)
   expect(readdirSync(inHome('.local/lib'))).toEqual(['vivim-desktop'])
+})
+
+it('names the cause and serves the same library to the browser if the installed app shows no window', slow, async () => {
+  await user.quit()
+  const script = readFileSync(inHome(APP), 'utf8')
+  const failure = 'case "$*" in *--report-to=*) echo "FATAL: no usable GPU" >&2; exit 133;; esac'
+  writeFileSync(inHome(APP), script.replace(/^exec /m, `${failure}\nexec `))
+  // An opener that does nothing stands in for the browser.
+  mkdirSync(inHome('bin'))
+  writeFileSync(inHome('bin/xdg-open'), '#!/bin/sh\n', { mode: 0o755 })
+  const started = user.start(['env', `PATH=${inHome('bin')}:${user.environment.PATH}`, ...user.npm('start')])
+  await expect
+    .poll(started.said, longPoll)
+    .toMatch(/opens in your browser\. It ended with code 133\.\nFATAL: no usable GPU.*http:/s)
+  expect(started.said()).not.toContain('VIVIM is open.')
+  expect(existsSync(inHome('my library/running'))).toBe(true)
+  started.kill('SIGTERM')
+  await started.ended
+  writeFileSync(inHome(APP), script)
 })
 
 it('never replaces a newer app', slow, async () => {

@@ -141,7 +141,10 @@ it('enables app updates only when the build has both an HTTPS update URL and a v
 it('turns library validation off for an ad hoc Mac signature only, and gives both signatures the same other entitlements', () => {
   const [adHoc = [], signed = []] = [true, false].map((adHoc) => {
     const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0', adHoc })
-    expect(mac).toMatchObject({ entitlementsInherit: mac?.entitlements, ...(adHoc && { identity: '-' }) })
+    expect(mac).toMatchObject({
+      entitlementsInherit: mac?.entitlements,
+      ...(adHoc && { identity: '-', sign: expect.any(Function) }),
+    })
     return (
       readFileSync(join(import.meta.dirname, '../..', mac?.entitlements ?? ''), 'utf8').match(/com\.apple\.security[\w.-]+/g) ??
       []

@@ -15,7 +15,7 @@ import { installPlace } from '../../main/install/place.ts'
 import { desktopEntry, launcherEntry } from '../../main/lifetime/desktop-entry.ts'
 import { separateApp } from '../../resources/scripts/app-found.mjs'
 import { installerArguments } from '../../resources/scripts/electron-binary.mjs'
-import { runtimeProblem } from '../../resources/scripts/start.mjs'
+import { appControlProblem, runtimeProblem } from '../../resources/scripts/windows-checks.mjs'
 import { testFolder } from '../kit/cleanup.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -89,6 +89,15 @@ it('names the Visual C++ runtime on a Windows that lacks it', () => {
   expect(runtimeProblem('win32', home)).toContain('Visual C++ Redistributable')
   put('System32/vcruntime140.dll')
   expect(runtimeProblem('win32', home)).toBeUndefined()
+})
+
+it.for([
+  ['0x0', false],
+  ['0x1', true],
+  ['0x2', false],
+] as const)('names Smart App Control in the state %s: %s', ([state, isNamed]) => {
+  const output = `\r\nHKEY_LOCAL_MACHINE\\…\\Policy\r\n    VerifiedAndReputablePolicyState    REG_DWORD    ${state}\r\n`
+  expect(appControlProblem(() => output) !== undefined).toBe(isNamed)
 })
 
 it('lets Electron’s own installer unpack the download for Windows without a native module', async () => {

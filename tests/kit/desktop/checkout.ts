@@ -76,7 +76,7 @@ export async function userWithCheckout(folder: string) {
       said: () => said,
       /** Also waits for the programs that it has started with its output. */
       ended: once(child, 'close').then(([code]) => ({ code, said })),
-      kill: () => void attempt(() => process.kill(-Number(child.pid), 'SIGKILL')),
+      kill: (signal: NodeJS.Signals = 'SIGKILL') => void attempt(() => process.kill(-Number(child.pid), signal)),
     }
   }
   const apps = (): RunningApp[] =>
