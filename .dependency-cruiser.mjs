@@ -28,6 +28,7 @@ const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 const ownerScopeUsers = [
   'dispatch/dispatch',
   'app/(sync|restore/merge)',
+  'library/capture/missing-files',
   'library/conversations/(snippets|reading/search-results)',
   'library/projects/locate',
   'library/search/meaning/openings',

@@ -85,11 +85,13 @@ export const features = socialFeatures
   })
   .add('capture', {
     hosted: ['captures', 'extension', 'sources'],
-    async create(context, { imports: { jobs, stoppedFolders }, outbound, dispatch }) {
+    async create(context, { imports: { jobs, stoppedFolders }, library: { library }, outbound, dispatch, page }) {
       const { createCapture } = await import('../library/capture/capture.ts')
       return createCapture(context, {
         jobs,
         stoppedFolders,
+        library,
+        page,
         web: outbound.createClient(() => {}),
         ownerCall: (account) => internalApi(dispatch(), account),
       })

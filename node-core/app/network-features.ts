@@ -21,6 +21,8 @@ export interface Core extends Omit<LibraryServices, 'later'> {
   readonly proxies: Proxies
   readonly urls: NodeUrls
   readonly scopeOf: ScopeOf
+  /** The built UI's folder. */
+  readonly page: string | undefined
 }
 
 export const networkFeatures = featureList<Core>()

@@ -150,7 +150,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
   const urls: NodeUrls = { local: () => address, host: () => services.devices.lan.host(), tunnel: () => services.tunnel.url() }
   const proxies = createProxies(config)
   const outbound = createOutbound(config, proxies, urls.local, options.outbound)
-  const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf }
+  const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf, page }
   const { services, ...created } = await features.create(context, core)
   later.resolve(services)
   const all = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })

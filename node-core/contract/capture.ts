@@ -3,7 +3,7 @@
 export const chatSites = ['chatgpt', 'claude', 'gemini', 'deepseek', 'grok'] as const
 export type ChatSite = (typeof chatSites)[number]
 
-/** Why the extension stopped saving a site's chats automatically. `challenge` includes a rate limit. */
+/** Why the extension stopped saving a site's chats automatically. Before 0.9.0, `challenge` included a rate limit. */
 export const stopReasons = ['challenge', 'signed-out', 'changed', 'site-failed'] as const
 export type StopReason = (typeof stopReasons)[number]
 
@@ -29,7 +29,13 @@ export interface CapturedFile {
 }
 
 /** A capture is parsed as one piece. Files are base64, so they get half of it. */
-export const captureLimits = { bytes: 64 * 1024 * 1024, fileBytes: 32 * 1024 * 1024, files: 100, geminiTurns: 1000 } as const
+export const captureLimits = {
+  bytes: 64 * 1024 * 1024,
+  fileBytes: 32 * 1024 * 1024,
+  files: 100,
+  pointers: 1000,
+  geminiTurns: 1000,
+} as const
 
 /** The only routes that accept a browser extension's origin. */
 export const extensionRoot = '/api/v1/extension'

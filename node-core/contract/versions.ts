@@ -20,6 +20,10 @@ export function compareVersions(a: string, b: string): number {
   return 0
 }
 
+/** False if either is not a valid version. */
+export const isOlderVersion = (a: string, b: string): boolean =>
+  versionPattern.test(a) && versionPattern.test(b) && compareVersions(a, b) < 0
+
 function partsOf(version: string): { numbers: number[]; pre: string[] } {
   const [, major, minor, patch, pre] = versionPattern.exec(version) ?? []
   if (major === undefined) throw new RangeError(`${version} is not a valid version`)

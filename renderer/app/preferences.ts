@@ -35,6 +35,8 @@ const shape = z.object({
   saidReady: z.boolean().optional().catch(undefined),
   /** `here` if this device is paired with a home server. Otherwise the address of one that it could use. */
   homeServer: z.string().optional().catch(undefined),
+  /** Whether the user declined the offer of the browser extension. */
+  declinedExtension: z.boolean().optional().catch(undefined),
   /** Whether the user was told of assistants that read everything although nobody chose that. */
   saidReaders: z.boolean().optional().catch(undefined),
 })

@@ -1,8 +1,10 @@
 import { agentNames, agents, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
+import { projects } from '../../node-core/contract/api/library/projects.ts'
+import { isVivimError } from '../../node-core/contract/errors.ts'
 import { continuationBudgets } from '../../node-core/contract/library/continuation.ts'
 import { useText } from '../app/language/language.tsx'
 import { useAgentSetups } from '../queries/agents.ts'
-import { useSnapshot, useWrite } from '../queries/api.ts'
+import { useItems, useSnapshot, useWrite } from '../queries/api.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
 import { ContinueOnSite, Cut } from './continue-on-site.tsx'
@@ -12,13 +14,15 @@ import { ErrorNotice } from './notice.tsx'
 import dialog from './overlays/dialog.module.css'
 import { Modal } from './overlays/modal.tsx'
 import { Actions, HelpText } from './parts.tsx'
+import PrivateQuestions from './projects/private-questions.tsx'
 import { Pending } from './social/controls.tsx'
 
 export default function ContinueDialog({ id, leaf, isPost = false, original, close }: Continued & { close(): void }) {
   const text = useText()
   const input = { id, leaf, whole: true, budget: continuationBudgets.file }
-  // Preparing a post saves it, so that waits for the user's choice.
-  const loaded = useSnapshot('continuation', agents['continuations.prepare'], input, { enabled: !isPost })
+  const questions = useItems(projects['projects.questions']).data ?? []
+  // Preparing a post saves it, so that waits for the user's choice. An answered question can open a conversation.
+  const loaded = useSnapshot(`continuation ${questions.length}`, agents['continuations.prepare'], input, { enabled: !isPost })
   const asked = useWrite(agents['continuations.prepare'])
   const { data: prepared, error } = isPost ? asked : loaded
   const prepare = async () => (asked.isPending ? undefined : await asked.mutateAsync(input).catch(() => undefined))
@@ -39,7 +43,11 @@ export default function ContinueDialog({ id, leaf, isPost = false, original, clo
       )}
       {isPost && <HelpText>{text('agents.continue.saves')}</HelpText>}
       {isReady && <ContinueOnSite prepared={prepared} prepare={prepare} />}
-      {(!isReady || error) && <Pending error={error} />}
+      {!isPost && questions.length > 0 && isVivimError(error, 'not-found') ? (
+        <PrivateQuestions />
+      ) : (
+        (!isReady || error) && <Pending error={error} />
+      )}
       {isReady && programs.length > 0 && (
         <>
           <p>{text('agents.continue.agents')}</p>

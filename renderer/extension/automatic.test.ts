@@ -11,7 +11,7 @@ const captureTab = vi.fn()
 vi.doMock('./save.ts', () => ({ captureTab }))
 const { noteOutcome, saveAutomatically } = await import('./automatic.ts')
 
-const saved = { saved: { id: 'one', messages: 7 }, origins: [], challenged: false }
+const saved = { saved: { id: 'one', messages: 7 }, origins: [] }
 const badge = () => action.setBadgeText.mock.lastCall?.[0].text
 const fetch = vi.fn(async (_: string, __: RequestInit) => new Response())
 beforeEach(() => {
@@ -27,8 +27,8 @@ it('reads no tab of a site that is not turned on', async () => {
 
 it.each([
   ['the conversation', { fault: 'challenge' }],
-  ['a file', { ...saved, challenged: true }],
-])('stops all tabs at a rate limit on %s, tells the node, and resumes after a save by click', async (_, outcome) => {
+  ['a file', { ...saved, refusal: { fault: 'challenge' } }],
+])('stops all tabs at a challenge on %s, tells the node, and resumes after a save by click', async (_, outcome) => {
   captureTab.mockResolvedValueOnce(outcome)
   await Promise.all([saveAutomatically('claude', 1), saveAutomatically('claude', 2)])
   expect(captureTab).toHaveBeenCalledOnce()
@@ -48,4 +48,11 @@ it('stops after three failures in a row, and does not count a stopped node as on
     await saveAutomatically('claude', 1)
   }
   expect(captureTab).toHaveBeenCalledTimes(outcomes.length)
+})
+
+it('never stops at a rate limit, and tells the tab how long to wait', async () => {
+  captureTab.mockResolvedValue({ fault: 'rate-limit', waitMs: 45_000 })
+  for (let n = 0; n < 4; n++) expect(await saveAutomatically('claude', 1)).toEqual({ waitMs: 45_000 })
+  expect(badge()).toBe('…')
+  expect(stored['claude']).toEqual({ isOn: true })
 })

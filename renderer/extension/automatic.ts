@@ -26,10 +26,10 @@ export async function reportState(site: ChatSite): Promise<void> {
   if (connection) await callNode(connection, '/sites', JSON.stringify({ site, stopped }))
 }
 
-/** A challenge or a rate limit stops automatic saving at once. A save that works, which then takes a click, resumes it. */
+/** A challenge stops automatic saving at once. A save that works, which then takes a click, resumes it. */
 export async function noteOutcome(site: ChatSite, outcome: Outcome): Promise<void> {
   const { isOn, failures = 0, stopped } = await settingOf(site)
-  const fault = 'fault' in outcome ? outcome.fault : outcome.challenged ? 'challenge' : outcome.changed && 'changed'
+  const fault = 'fault' in outcome ? outcome.fault : (outcome.refusal?.fault ?? (outcome.changed && 'changed'))
   const reason = stopReasons.find((one) => one === fault)
   if (!isOn || (fault && !reason)) return
   const stops = stopped || reason === 'challenge' || failures + 1 >= MAX_FAILURES
@@ -37,10 +37,11 @@ export async function noteOutcome(site: ChatSite, outcome: Outcome): Promise<voi
 }
 
 function resultOf(outcome: Outcome): SaveResult {
+  if (outcome.waitMs) return { waitMs: outcome.waitMs }
   if ('saved' in outcome) return outcome.saved.deleted ? 'never' : outcome.saved.unchanged ? 'unchanged' : 'saved'
   const { fault } = outcome
   if (fault === 'temporary' || fault === 'too-large') return 'never'
-  if (fault === 'stopped' || fault === 'unpaired') return 'later'
+  if (fault === 'stopped' || fault === 'unpaired' || fault === 'updated') return 'later'
   return fault === 'unfinished' ? fault : 'unchanged'
 }
 
@@ -53,7 +54,7 @@ export const saveAutomatically = (site: ChatSite, tab: number): Promise<SaveResu
       await Promise.all([showOnIcon(tab, '!', text('automatic-stopped')), reportState(site)])
       return 'unchanged'
     }
-    const outcome = await captureTab(tab, 'automatic')
+    const outcome = await captureTab(tab, site, 'automatic')
     await noteOutcome(site, outcome)
     await ((await settingOf(site)).stopped ? showOnIcon(tab, '!', text('automatic-stopped')) : showOutcome(tab, outcome))
     return resultOf(outcome)

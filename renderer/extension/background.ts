@@ -17,8 +17,8 @@ function keptAlive<T>(work: Promise<T>): Promise<T> {
 }
 
 async function saveOnClick(tab: number, url: string | undefined): Promise<Outcome> {
-  const outcome = await captureTab(tab)
   const site = siteAt(url)
+  const outcome = await captureTab(tab, site)
   // Without a watcher, nothing would clear the icon when the tab moves to another conversation.
   if (site && (await settingOf(site)).isOn) await Promise.all([noteOutcome(site, outcome), showOutcome(tab, outcome)])
   return outcome

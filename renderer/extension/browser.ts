@@ -8,7 +8,7 @@ export type ReadMode = 'site' | 'page' | 'automatic'
 /** From the popup, or from a tab's watcher. */
 type Message = { tab: number; url: string | undefined } | { watcher: 'save' | 'left' | 'blank' }
 type Tab = { id: number; url?: string; incognito: boolean }
-type Script<Result> = { files: string[] } | { func: (mode: ReadMode) => Promise<Result>; args: [ReadMode] }
+type Script<Result> = { files: string[] } | { func: (name: string, input: unknown) => Promise<Result>; args: [string, unknown] }
 
 interface Browser {
   runtime: {
@@ -18,6 +18,8 @@ interface Browser {
     onInstalled: Listeners<(details: { reason: string }) => void>
     onMessage: Listeners<(message: Message, sender: { url?: string; tab?: Tab }, reply: (answer: unknown) => void) => boolean>
     sendMessage<Answer>(message: Message): Promise<Answer>
+    getManifest(): unknown
+    reload(): void
     getURL(path: string): string
     openOptionsPage(): Promise<void>
   }

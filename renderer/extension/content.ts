@@ -1,13 +1,15 @@
-/** Injected into the tab for each save. It defines one function for the background script to call, and changes no page. */
+/** Injected into the tab for each save. It defines functions for the background script to call, and changes no page. */
 
-import type { Capture, CapturedFile } from '../../node-core/contract/capture.ts'
+import { type Capture, type CapturedFile, captureLimits } from '../../node-core/contract/capture.ts'
 import type { ReadMode } from './browser.ts'
 import { type Downloads, downloadFiles } from './files.ts'
-import { isTemporaryPage, openConversation } from './pages.ts'
+import { addressOfPage, isTemporaryPage, openConversation } from './pages.ts'
+import { SiteError, type SiteFault } from './refusals.ts'
 import { reasonToSkip } from './replies.ts'
-import { readSite, SiteError, type SiteFault } from './sites.ts'
+import { readSite } from './sites.ts'
 
-export type TabResult = ({ capture: Capture } & Downloads) | { fault: SiteFault }
+export type TabResult = { capture: Capture; pointers: string[] } | { fault: SiteFault; retryAfterMs?: number }
+export type TabFiles = { files: CapturedFile[] } & Downloads
 
 /** Scripts, forms and most attributes can hold credentials, so only text and the marks of speakers are kept. */
 function readPage(): Capture {
@@ -28,24 +30,31 @@ function readPage(): Capture {
     ]
     for (const name of element.getAttributeNames()) if (!kept.includes(name)) element.removeAttribute(name)
   }
-  const url = (location.origin + location.pathname).slice(0, 2048)
-  return { site: 'page', url, title: document.title.slice(0, 200), replies: [copy.innerHTML] }
+  return { site: 'page', url: addressOfPage(), title: document.title.slice(0, 200), replies: [copy.innerHTML] }
 }
 
+/** Downloads none of the files, but leaves `vivimDownload` for that. The background script decides which are wanted. */
 async function read(mode: ReadMode): Promise<TabResult> {
   // The tab may have moved on since its watcher asked.
   if (mode === 'automatic' && !openConversation()) return { fault: 'no-conversation' }
   if (mode === 'automatic' && isTemporaryPage()) return { fault: 'temporary' }
   try {
     const found = mode === 'page' ? undefined : await readSite()
-    if (!found) return { capture: readPage(), blocked: [], challenged: false }
-    const fault = mode === 'automatic' && reasonToSkip(found.capture)
-    if (fault) return { fault: found.challenged ? 'challenge' : fault }
-    const files: CapturedFile[] = []
-    const downloads = found.challenged ? { blocked: [], challenged: true } : await downloadFiles(found.links, files)
-    return { capture: { ...found.capture, files }, ...downloads }
+    if (!found) return mode === 'automatic' ? { fault: 'no-conversation' } : { capture: readPage(), pointers: [] }
+    const { capture, links } = found
+    const fault = mode === 'automatic' && reasonToSkip(capture)
+    if (fault) return { fault }
+    Reflect.set(globalThis, 'vivimDownload', async (wanted: string[]): Promise<TabFiles> => {
+      const files: CapturedFile[] = []
+      const downloads = await downloadFiles(
+        links.filter(({ pointer }) => wanted.includes(pointer)),
+        files,
+      )
+      return { files, ...downloads }
+    })
+    return { capture, pointers: links.map(({ pointer }) => pointer).slice(0, captureLimits.pointers) }
   } catch (error) {
-    return { fault: error instanceof SiteError ? error.fault : 'site-failed' }
+    return error instanceof SiteError ? (error.refusal ?? { fault: error.fault }) : { fault: 'site-failed' }
   }
 }
 

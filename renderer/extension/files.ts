@@ -1,20 +1,23 @@
 /** Downloads a conversation's files, within the limits of one capture. */
 import { type CapturedFile, captureLimits } from '../../node-core/contract/capture.ts'
+import { type Refusal, refusalIn, SiteError } from './refusals.ts'
 
 export interface FileLink {
   pointer: string
   url: string
 }
+/** A file whose address costs a request of its own has a function for it, which may throw `SiteError`. */
+export interface SiteFile {
+  pointer: string
+  url: string | (() => Promise<string | undefined>)
+}
 
 export interface Downloads {
   /** The files that the browser refused to fetch from here. */
   blocked: FileLink[]
-  /** Whether a bot challenge or a rate limit ended the downloads. */
-  challenged: boolean
+  /** What ended the downloads early. */
+  refusal?: Refusal | undefined
 }
-
-export const isChallenge = ({ status, headers }: Response): boolean =>
-  status === 429 || headers.has('cf-mitigated') || headers.has('x-amzn-waf-action')
 
 const base64Of = (blob: Blob): Promise<string> =>
   new Promise((resolve, reject) => {
@@ -25,13 +28,17 @@ const base64Of = (blob: Blob): Promise<string> =>
   })
 
 /** Adds the files to `into`, one at a time. */
-export async function downloadFiles(links: readonly FileLink[], into: CapturedFile[]): Promise<Downloads> {
+export async function downloadFiles(files: readonly SiteFile[], into: CapturedFile[]): Promise<Downloads> {
   const blocked: FileLink[] = []
   let room = captureLimits.fileBytes - into.reduce((sum, { base64 }) => sum + base64.length * 0.75, 0)
-  for (const link of links.slice(0, captureLimits.files - into.length)) {
+  for (const { pointer, url: given } of files.slice(0, captureLimits.files - into.length)) {
+    let url: string | undefined
     try {
-      const response = await fetch(link.url, { credentials: 'include' })
-      if (isChallenge(response)) return { blocked, challenged: true }
+      url = typeof given === 'string' ? given : await given()
+      if (!url) continue
+      const response = await fetch(url, { credentials: 'include' })
+      const refusal = refusalIn(response)
+      if (refusal) return { blocked, refusal }
       if (!response.ok || Number(response.headers.get('content-length')) > room) {
         await response.body?.cancel()
         continue
@@ -39,10 +46,11 @@ export async function downloadFiles(links: readonly FileLink[], into: CapturedFi
       const blob = await response.blob()
       if (blob.size > room) continue
       room -= blob.size
-      into.push({ pointer: link.pointer, mime: blob.type.split(';')[0] ?? '', base64: await base64Of(blob) })
-    } catch {
-      blocked.push(link)
+      into.push({ pointer, mime: blob.type.split(';')[0] ?? '', base64: await base64Of(blob) })
+    } catch (error) {
+      if (error instanceof SiteError && error.refusal) return { blocked, refusal: error.refusal }
+      if (url) blocked.push({ pointer, url })
     }
   }
-  return { blocked, challenged: false }
+  return { blocked }
 }

@@ -13,6 +13,7 @@ export async function showOnIcon(tabId: number, badge: string, title: string): P
 }
 
 export function showOutcome(tab: number, outcome: Outcome): Promise<void> {
+  if (outcome.waitMs) return showOnIcon(tab, '…', text('automatic-waits'))
   if ('fault' in outcome) {
     const isSkipped = ['temporary', 'unfinished', 'no-conversation'].includes(outcome.fault)
     return showOnIcon(tab, isSkipped ? '' : '!', text(outcome.fault))

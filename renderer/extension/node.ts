@@ -15,14 +15,14 @@ export const savedConnection = async (): Promise<Connection | undefined> =>
 /** Returns undefined if the node does not respond. Cookies are never sent, and the token never follows a redirect. */
 export const callNode = (
   { address, token }: { address: string; token?: string },
-  path: '' | '/token' | '/sites' | `/captures${string}`,
+  path: '' | '/token' | '/sites' | '/files' | '/version' | `/captures${string}`,
   body?: string,
 ): Promise<Response | undefined> =>
   fetch(address + extensionRoot + path, {
     method: body === undefined ? 'GET' : 'POST',
     headers: {
       ...(token && { authorization: `Bearer ${token}` }),
-      ...(path === '/sites' && { 'content-type': 'application/json' }),
+      ...(body !== undefined && !path.startsWith('/captures') && { 'content-type': 'application/json' }),
     },
     body: body ?? null,
     credentials: 'omit',

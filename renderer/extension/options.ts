@@ -4,6 +4,7 @@ import { browser } from './browser.ts'
 import { type Connection, callNode, openApp, savedConnection } from './node.ts'
 import { showSwitches } from './site-switches.ts'
 import { text } from './text.ts'
+import { exchangeVersions } from './versions.ts'
 import { element, showStatus } from './view.ts'
 
 const DEFAULT_ADDRESS = 'http://127.0.0.1:4747'
@@ -41,7 +42,9 @@ async function connect(): Promise<void> {
 /** Runs whenever the user returns to this page. */
 async function check(): Promise<void> {
   const connection = pending ?? (await savedConnection())
-  if (connection && (await callNode(connection, '/token'))?.ok) showStatus(text('connected'))
+  if (!connection) return
+  const mismatch = await exchangeVersions(connection)
+  if ((await callNode(connection, '/token'))?.ok) showStatus(text('connected'), mismatch && text(mismatch))
 }
 
 element('#lead').textContent = text('lead')

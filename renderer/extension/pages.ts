@@ -18,6 +18,15 @@ export function openConversation(): string | undefined {
   return site && sitePages[site].path.exec(location.pathname)?.[1]
 }
 
+/**
+ * The address under which a page's text is saved. A chat site's page without an id, such as `/new`, shows another conversation each
+ * time. It gets the address of the front page, which the node never merges.
+ */
+export function addressOfPage(): string {
+  const lacksId = siteAt(location.href) && !openConversation() && !/[\w-]{16}|^\/(?:share|s)\//.test(location.pathname)
+  return (location.origin + (lacksId ? '/' : location.pathname)).slice(0, 2048)
+}
+
 export const isTemporaryPage = (): boolean =>
   /[?&#](?:temporary-chat|incognito|private)\b(?!=false)/.test(location.search + location.hash) ||
   document.querySelector('.is-temporary-chat, .temp-chat-on, .temporary-chat-header') !== null

@@ -5,7 +5,7 @@ import { openApp, savedConnection } from './node.ts'
 import { siteAt } from './pages.ts'
 import type { Outcome } from './save.ts'
 import { showSwitches } from './site-switches.ts'
-import { type MessageName, text } from './text.ts'
+import { language, type MessageName, text } from './text.ts'
 import { element, showStatus } from './view.ts'
 
 const actions = element('#actions')
@@ -14,6 +14,9 @@ function addButton(name: MessageName, onclick: () => unknown): void {
   actions.append(Object.assign(document.createElement('button'), { textContent: text(name), onclick }))
   actions.querySelector('button')?.focus()
 }
+
+const timeAfter = (milliseconds: number): string =>
+  new Intl.DateTimeFormat(language, { timeStyle: 'medium' }).format(Date.now() + milliseconds)
 
 async function capture(): Promise<void> {
   actions.replaceChildren()
@@ -25,8 +28,10 @@ async function capture(): Promise<void> {
     : { fault: 'unreadable' }
   const site = siteAt(tab?.url)
   if (site && !tab?.incognito) void showSwitches([site])
+  const { waitMs, mismatch } = outcome
+  const notes = [waitMs ? text('wait', timeAfter(waitMs)) : undefined, mismatch && text(mismatch)]
   if ('fault' in outcome) {
-    showStatus(text(outcome.fault), outcome.detail)
+    showStatus(text(outcome.fault), outcome.detail, ...notes)
     if (outcome.fault !== 'unpaired') addButton('again', capture)
     if (outcome.fault === 'unpaired' || outcome.fault === 'stopped') addButton('connect', () => browser.runtime.openOptionsPage())
     return
@@ -39,6 +44,7 @@ async function capture(): Promise<void> {
     changed && text('fallback'),
     incomplete && text('incomplete'),
     missingFiles > 0 && text('missing-files', missingFiles),
+    ...notes,
   )
   if (id && connection) addButton('share', () => openApp(connection, 'share', id))
   if (origins.length > 0) addButton('allow-files', async () => (await browser.permissions.request({ origins })) && capture())

@@ -17,6 +17,9 @@ const ticking = (second: number) => ({ ending: String(Math.floor(second / 20)) }
 
 it('saves an opened conversation once, and nothing while the tab is idle', () => expect(savesOf(() => ({}))).toEqual([2]))
 
+it('saves an unchanged page again once a rate limit’s wait is over', () =>
+  expect(savesOf(() => ({}), { waitMs: 70_000 })).toEqual([2, 72, 142]))
+
 it('waits while the page shows that it is answering, or its text still grows', () => {
   expect(savesOf((second) => ({ isAnswering: second < 30 }))).toEqual([32])
   expect(savesOf((second) => ({ ending: String(Math.min(second, 30)) }))).toEqual([32])

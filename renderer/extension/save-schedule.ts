@@ -9,8 +9,11 @@ export interface PageState {
   isAnswering: boolean
 }
 
-/** `unchanged`: the site was asked in vain. `later`: VIVIM is not running. `never`: the conversation is deleted or temporary. */
-export type SaveResult = 'saved' | 'unchanged' | 'unfinished' | 'later' | 'never'
+/**
+ * `unchanged`: the site was asked in vain. `later`: VIVIM is not running. `never`: the conversation is deleted or temporary.
+ * `waitMs`: the site's rate limit holds up the save for this long.
+ */
+export type SaveResult = 'saved' | 'unchanged' | 'unfinished' | 'later' | 'never' | { waitMs: number }
 
 const QUIET_MS = 2000
 /** A page with a clock in it is never quiet. */
@@ -20,6 +23,8 @@ const GROWTH = 20
 /** The least time between two saves of a conversation, and between tries while VIVIM is not running. */
 const GAP_MS = 10_000
 const RETRY_MS = 60_000
+/** A longer timer would overflow, and fire at once. The background script then names the rest of the wait. */
+const MAX_TIMER_MS = 2 ** 30
 const MAX_REMEMBERED = 200
 
 export class SaveSchedule {
@@ -61,11 +66,12 @@ export class SaveSchedule {
 
   /** Records the result of saving the page that was last observed. */
   finish(result: SaveResult, now: number): void {
-    this.#notBefore = now + (result === 'later' ? RETRY_MS : GAP_MS)
+    const retryMs = typeof result === 'object' ? Math.min(result.waitMs, MAX_TIMER_MS) : result === 'later' ? RETRY_MS : undefined
+    this.#notBefore = now + Math.max(retryMs ?? 0, GAP_MS)
     this.#waitsSince = undefined
     this.#longest = Math.max(this.#longest, this.#page.length)
     this.#isExcluded = result === 'never'
     this.#expectsNews = result !== 'unchanged'
-    if (result !== 'later') this.#saved = [...this.#saved.slice(-MAX_REMEMBERED), this.#page.ending]
+    if (retryMs === undefined) this.#saved = [...this.#saved.slice(-MAX_REMEMBERED), this.#page.ending]
   }
 }

@@ -1,26 +1,41 @@
 /** Reads a tab's conversation and sends it to the node. */
 import type { Captured } from '../../node-core/contract/api/library/capture.ts'
+import type { Capture, ChatSite } from '../../node-core/contract/capture.ts'
 import { browser, type ReadMode } from './browser.ts'
-import type { TabResult } from './content.ts'
+import type { TabFiles, TabResult } from './content.ts'
 import { downloadFiles } from './files.ts'
 import { type Connection, callNode, savedConnection } from './node.ts'
-import type { SiteFault } from './sites.ts'
+import { beginPause, noteAnswered, pauseLeft } from './pauses.ts'
+import type { Refusal, SiteFault } from './refusals.ts'
+import { exchangeVersions, type Mismatch, reloadIfReplaced } from './versions.ts'
 
-export type Outcome =
-  /** `changed`: the site's route failed, so the page's text was saved. `origins` would give access to more files. */
-  | { saved: Captured; changed?: true; origins: string[]; challenged: boolean }
-  | { fault: SiteFault | 'unpaired' | 'stopped' | 'unreadable' | 'too-large' | 'refused'; detail?: string }
+interface Saved {
+  saved: Captured
+  /** The site's route failed, so the page's text was saved. */
+  changed?: true
+  /** Access to these would give more files. */
+  origins: string[]
+  /** What ended the download of the files. */
+  refusal?: Refusal | undefined
+}
+interface Failed {
+  fault: SiteFault | 'unpaired' | 'stopped' | 'unreadable' | 'too-large' | 'refused' | 'updated'
+  detail?: string
+  retryAfterMs?: number
+}
+/** `waitMs`: the site's rate limit forbids requests for this long. */
+export type Outcome = (Saved | Failed) & { waitMs?: number; mismatch?: Mismatch | undefined }
 
 /** The hosts from which the sites serve files that their pages may show but not read. */
 const fileHosts = /^https:\/\/(?:[\w-]+\.(?:googleusercontent|oaiusercontent)\.com|assets\.grok\.com)$/
 
-async function readTab(tabId: number, mode: ReadMode): Promise<TabResult | undefined> {
+/** Calls a function of `content.ts`. Gives undefined for the browser's own pages, which it closes to extensions. */
+async function callTab<Result>(tabId: number, name: 'vivimRead' | 'vivimDownload', input: unknown): Promise<Result | undefined> {
   try {
-    await browser.scripting.executeScript({ target: { tabId }, files: ['content.js'] })
-    const func = (wanted: string): Promise<TabResult> => Reflect.get(globalThis, 'vivimRead')(wanted)
-    return (await browser.scripting.executeScript({ target: { tabId }, func, args: [mode] }))[0]?.result
+    if (name === 'vivimRead') await browser.scripting.executeScript({ target: { tabId }, files: ['content.js'] })
+    const func = (called: string, given: unknown): Promise<Result> => Reflect.get(globalThis, called)(given)
+    return (await browser.scripting.executeScript({ target: { tabId }, func, args: [name, input] }))[0]?.result
   } catch {
-    // Browsers keep extensions out of their own pages.
     return undefined
   }
 }
@@ -33,36 +48,66 @@ async function faultOf(response: Response | undefined): Promise<Outcome> {
   return code === 'site-changed' ? { fault: 'changed' } : { fault: 'refused', detail: detail ?? title }
 }
 
-async function save(connection: Connection, tab: number, mode: ReadMode): Promise<Outcome> {
-  const read = await readTab(tab, mode)
-  if (!read) return { fault: 'unreadable' }
-  if ('fault' in read) return read
-  const { capture, blocked } = read
-  let { challenged } = read
+async function filesOf(tab: number, pointers: readonly string[]): Promise<Omit<TabFiles, 'blocked'> & Pick<Saved, 'origins'>> {
+  const fromTab = pointers.length > 0 ? await callTab<TabFiles>(tab, 'vivimDownload', pointers) : undefined
+  const { files = [], blocked = [] } = fromTab ?? {}
+  let refusal = fromTab?.refusal
   const origins: string[] = []
   for (const [origin, links] of Map.groupBy(blocked, ({ url }) => new URL(url).origin)) {
-    if (challenged || !fileHosts.test(origin)) continue
-    if (await browser.permissions.contains({ origins: [`${origin}/*`] }))
-      challenged = (await downloadFiles(links, capture.files ?? [])).challenged
+    if (refusal || !fileHosts.test(origin)) continue
+    if (await browser.permissions.contains({ origins: [`${origin}/*`] })) refusal = (await downloadFiles(links, files)).refusal
     else origins.push(`${origin}/*`)
   }
-  const response = await callNode(
-    connection,
-    mode === 'automatic' ? `/captures?automatic=${capture.site}` : '/captures',
-    JSON.stringify(capture),
-  )
-  return response?.ok ? { saved: await response.json(), origins, challenged } : await faultOf(response)
+  return { files, origins, refusal }
+}
+
+async function send(connection: Connection, capture: Capture, mode: ReadMode): Promise<Outcome> {
+  const path = mode === 'automatic' ? (`/captures?automatic=${capture.site}` as const) : '/captures'
+  const response = await callNode(connection, path, JSON.stringify(capture))
+  return response?.ok ? { saved: await response.json(), origins: [] } : await faultOf(response)
+}
+
+/** All of them if the node cannot say: it is older than 0.9.0, or the save waits behind another import. */
+async function missingAmong(connection: Connection, saved: Captured, pointers: string[]): Promise<string[]> {
+  if (saved.deleted || pointers.length === 0) return []
+  const response = await callNode(connection, '/files', JSON.stringify({ import: saved.import, pointers }))
+  return response?.ok ? (await response.json()).pointers : pointers
+}
+
+/** An automatic save sends the text first, so that the node can say which files it lacks. A click fetches them all. */
+async function save(connection: Connection, tab: number, mode: ReadMode): Promise<Outcome> {
+  const read = await callTab<TabResult>(tab, 'vivimRead', mode)
+  if (!read) return { fault: 'unreadable' }
+  if ('fault' in read) return read
+  const { capture, pointers } = read
+  const first = mode === 'automatic' ? await send(connection, capture, mode) : undefined
+  if (first && 'fault' in first) return first
+  const { files, ...downloads } = await filesOf(tab, first ? await missingAmong(connection, first.saved, pointers) : pointers)
+  const outcome = first && files.length === 0 ? first : await send(connection, { ...capture, files }, mode)
+  return { ...outcome, ...downloads }
 }
 
 /** Only a click falls back to the page's text. */
-export async function captureTab(tab: number, mode: 'site' | 'automatic' = 'site'): Promise<Outcome> {
-  const connection = await savedConnection()
-  if (!connection) return { fault: 'unpaired' }
-  // Ask the site for nothing if it cannot be saved.
-  const checked = await callNode(connection, '/token')
-  if (!checked?.ok) return await faultOf(checked)
+async function saveWithFallback(connection: Connection, tab: number, mode: 'site' | 'automatic'): Promise<Outcome> {
   const outcome = await save(connection, tab, mode)
   if (mode === 'automatic' || !('fault' in outcome) || outcome.fault !== 'changed') return outcome
   const fallback = await save(connection, tab, 'page')
   return 'saved' in fallback ? { ...fallback, changed: true } : fallback
+}
+
+export async function captureTab(tab: number, site: ChatSite | undefined, mode: 'site' | 'automatic' = 'site'): Promise<Outcome> {
+  if (await reloadIfReplaced()) return { fault: 'updated' }
+  const connection = await savedConnection()
+  if (!connection) return { fault: 'unpaired' }
+  const mismatch = await exchangeVersions(connection)
+  // Ask the site for nothing if it cannot be saved.
+  const checked = await callNode(connection, '/token')
+  if (!checked?.ok) return await faultOf(checked)
+  const left = site ? await pauseLeft(site) : 0
+  if (left > 0) return { fault: 'rate-limit', waitMs: left }
+  const outcome = { ...(await saveWithFallback(connection, tab, mode)), mismatch }
+  const refusal = ('refusal' in outcome && outcome.refusal) || ('fault' in outcome ? outcome : undefined)
+  if (site && refusal?.fault === 'rate-limit') return { ...outcome, waitMs: await beginPause(site, refusal.retryAfterMs) }
+  if (site && !refusal) await noteAnswered(site)
+  return outcome
 }

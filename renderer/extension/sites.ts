@@ -13,44 +13,49 @@ import {
   geminiResult,
   listAt,
   parseOrUndefined,
-  type StopReason,
   shareRequest,
   textAt,
   valueAt,
 } from '../../node-core/contract/capture.ts'
-import { type FileLink, isChallenge } from './files.ts'
+import type { SiteFile } from './files.ts'
 import { openConversation, siteAt } from './pages.ts'
+import { refusalIn, SiteError } from './refusals.ts'
 
-export type SiteFault = StopReason | 'no-conversation' | 'temporary' | 'unfinished'
-export class SiteError extends Error {
-  readonly fault: SiteFault
-  constructor(fault: SiteFault) {
-    super(fault)
-    this.fault = fault
-  }
-}
-type Read = Pick<Capture, 'replies' | 'title'> & { links: FileLink[]; challenged?: boolean }
+type Read = Pick<Capture, 'replies' | 'title'> & { links: SiteFile[] }
 
 /** 20 turns each. A longer conversation is saved as incomplete. */
 const MAX_PAGES = 250
 
-async function request(path: string, init?: RequestInit): Promise<string> {
+async function requestText(path: string, init?: RequestInit): Promise<string> {
   const response = await fetch(location.origin + path, init).catch(() => undefined)
   if (!response) throw new SiteError('site-failed')
   const { status } = response
   const body = await response.text()
-  if (isChallenge(response)) throw new SiteError('challenge')
+  const refusal = refusalIn(response)
+  if (refusal) throw new SiteError(refusal)
   if (status === 401 || status === 403) throw new SiteError('signed-out')
   if (status >= 500) throw new SiteError('site-failed')
-  if (!response.ok || body.trimStart().startsWith('<')) throw new SiteError('changed')
+  if (!response.ok) throw new SiteError('changed')
+  return body
+}
+
+/** For a route that gives data. A site answers one that it no longer has with its page. */
+async function request(path: string, init?: RequestInit): Promise<string> {
+  const body = await requestText(path, init)
+  if (body.trimStart().startsWith('<')) throw new SiteError('changed')
   return body
 }
 
 const cookie = (name: string): string | undefined =>
   new RegExp(`(?:^|; )${name}=([0-9a-f-]{36})(?:;|$)`).exec(document.cookie)?.[1]
-/** Lets the caller try another route, but never after a challenge or a refusal. */
-const unlessRefused = (error: unknown): undefined => {
-  if (error instanceof SiteError && (error.fault === 'challenge' || error.fault === 'signed-out')) throw error
+/** Lets the caller try another route, but never after a challenge or a rate limit. */
+function unlessLimited(error: unknown): undefined {
+  if (error instanceof SiteError && error.refusal) throw error
+}
+/** The same for a route that needs the person to be signed in. */
+function unlessRefused(error: unknown): undefined {
+  if (error instanceof SiteError && error.fault === 'signed-out') throw error
+  return unlessLimited(error)
 }
 
 async function chatgpt(id: string): Promise<Read> {
@@ -74,21 +79,24 @@ async function chatgpt(id: string): Promise<Read> {
     path = next
   }
   const files = new Set(replies.join().match(/(?<=:\/\/|"id": ?")file[-_][A-Za-z0-9]+/g))
-  const links: FileLink[] = []
-  for (const pointer of [...files].slice(0, captureLimits.files)) {
-    try {
-      const reply = await request(`/backend-api/files/download/${pointer}?check_context_scopes_for_conversation_id=${id}`, init)
-      const url = textAt(parseOrUndefined(reply), 'download_url')
-      if (url) links.push({ pointer, url: new URL(url, location.origin).href })
-    } catch (error) {
-      if (error instanceof SiteError && error.fault === 'challenge') return { replies, links: [], challenged: true }
-    }
+  async function addressOf(pointer: string): Promise<string | undefined> {
+    const reply = await request(`/backend-api/files/download/${pointer}?check_context_scopes_for_conversation_id=${id}`, init)
+    const url = textAt(parseOrUndefined(reply), 'download_url')
+    return url && new URL(url, location.origin).href
   }
-  return { replies, links }
+  return { replies, links: [...files].map((pointer) => ({ pointer, url: () => addressOf(pointer) })) }
+}
+
+/** An account can also have an organization that is only for the API. */
+async function claudeOrganization(): Promise<string | undefined> {
+  const selected = cookie('lastActiveOrg')
+  if (selected) return selected
+  const all = listAt(parseOrUndefined(await request('/api/organizations')))
+  return textAt(all.find((one) => listAt(one, 'capabilities').includes('chat')) ?? all[0], 'uuid')
 }
 
 async function claude(id: string): Promise<Read> {
-  const organization = cookie('lastActiveOrg') ?? textAt(parseOrUndefined(await request('/api/organizations')), 0, 'uuid')
+  const organization = await claudeOrganization()
   if (!organization) throw new SiteError('signed-out')
   const reply = await request(
     `/api/organizations/${organization}/chat_conversations/${id}?tree=True&rendering_mode=messages&render_all_tools=true`,
@@ -148,22 +156,27 @@ async function grok(id: string): Promise<Read> {
 
 const readers: Readonly<Record<ChatSite, (id: string) => Promise<Read>>> = { chatgpt, claude, gemini, deepseek, grok }
 
-/** Returns undefined on a site without a known route. Throws `SiteError`. */
-export async function readSite(): Promise<{ capture: Capture; links: FileLink[]; challenged?: boolean } | undefined> {
+/** Returns undefined on a page without a known route. Throws `SiteError`. */
+export async function readSite(): Promise<{ capture: Capture; links: SiteFile[] } | undefined> {
   const site = siteAt(location.href)
   if (!site) return undefined
   const share = /^\/(?:share(?:\/e)?|s)\/([\w%=-]+)/.exec(location.pathname)?.[1]
-  if (share) return { capture: { site, id: share, shared: true, replies: [await readShare(site, share)] }, links: [] }
+  if (share) {
+    // A workspace's share is closed to strangers, but the person's own page shows it.
+    const reply = await readShare(site, share).catch(unlessLimited)
+    return reply ? { capture: { site, id: share, shared: true, replies: [reply] }, links: [] } : undefined
+  }
   const id = openConversation()
-  if (!id) throw new SiteError('no-conversation')
-  const { links, challenged = false, ...rest } = await readers[site](id)
-  return { capture: { site, id, ...rest }, links, challenged }
+  if (!id) return undefined
+  const { links, ...rest } = await readers[site](id)
+  return { capture: { site, id, ...rest }, links }
 }
 
 /** ChatGPT's share page is requested without cookies, because a signed-in page embeds the session's token. */
 async function readShare(site: ChatSite, id: string): Promise<string> {
-  if (site === 'chatgpt')
-    return await (await fetch(location.origin + (codexSharePath(id) ?? location.pathname), { credentials: 'omit' })).text()
+  if (site === 'chatgpt') return await requestText(codexSharePath(id) ?? location.pathname, { credentials: 'omit' })
   const { path, form } = shareRequest(site, id)
-  return await request(path, form ? { method: 'POST', body: form } : {})
+  const organization = site === 'claude' && (await claudeOrganization().catch(unlessLimited))
+  const own = organization && (await request(path.replace('/api/', `/api/organizations/${organization}/`)).catch(unlessLimited))
+  return own || (await request(path, form ? { method: 'POST', body: form } : {}))
 }

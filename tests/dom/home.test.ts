@@ -82,7 +82,11 @@ it('shows a library of web chats by their last messages, with no empty section',
   await shows('How long does it steep?', await section('Your latest chats'))
   await shows('Walk 370', await section('A year ago'))
   await loaded()
-  expect(headings(document.querySelector('[data-home]') as HTMLElement)).toEqual(['Your latest chats', 'A year ago'])
+  expect(headings(document.querySelector('[data-home]') as HTMLElement)).toEqual([
+    'Your latest chats',
+    'A year ago',
+    'Bring up to date',
+  ])
 })
 
 it('shows a chat by its first question, and not by the hidden profile before it', async () => {

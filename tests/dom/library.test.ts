@@ -1,10 +1,11 @@
 /** The library's home and list. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { DAY } from '../../node-core/contract/durations.ts'
-import { forTest } from '../kit/cleanup.ts'
+import { siteReplies } from '../kit/browser/chat-sites.ts'
+import { forTest, testFolder } from '../kit/cleanup.ts'
 import { openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession, importFile } from '../kit/social/sessions.ts'
@@ -29,6 +30,44 @@ it('says how to update a source that has brought nothing for weeks', async () =>
     },
   })
   await shows('Nothing from Claude Code for 4 weeks. If you still use it')
+})
+
+it('brings in a downloaded export from the notice, and continues one of its chats', async () => {
+  const home = testFolder()
+  mkdirSync(join(home, 'Downloads'))
+  const node = forTest(await socialNode({ home }))
+  const chat = (n: number, count: number) => ({
+    ...siteReplies.chatgpt(count),
+    conversation_id: `0a1b2c3d-0000-4000-8000-00000000000${n}`,
+  })
+  writeFileSync(join(home, 'conversations.json'), JSON.stringify([chat(1, 2), chat(2, 2)]))
+  await importFile(node, join(home, 'conversations.json'))
+  await openApp(node, '/', {
+    async intercept(route, send) {
+      if (!route.includes('/sources')) return await send()
+      const sources = await (await send()).json()
+      for (const source of sources.items) source.last -= 8 * DAY
+      return Response.json(sources)
+    },
+  })
+  await shows('Nothing from ChatGPT for a week.')
+  await shows('saves new chats without another export')
+  await press('Get the new chats')
+  await press('Watch Downloads')
+  await shows('you only need to download the export')
+  writeFileSync(join(home, 'Downloads', 'conversations.json'), JSON.stringify([chat(1, 2), chat(2, 4), chat(3, 6), chat(4, 2)]))
+  await shows('2 new, 1 continued', screen.getByRole('dialog'))
+
+  const [newest] = (await node.call('conversations.list', {})).items
+  await openApp(node, `/c/${newest.id}`)
+  const original = await screen.findByRole<HTMLAnchorElement>('link', { name: 'Continue in ChatGPT' })
+  expect(original.href).toBe(`https://chatgpt.com/c/${chat(3, 6).conversation_id}`)
+  await press('Continue in another assistant')
+  // What came from Downloads is closed to assistants until the user says otherwise.
+  await press('Let assistants read', await screen.findByRole('dialog'))
+  await press('Copy as a prompt')
+  expect(await navigator.clipboard.readText()).toContain('chatgpt message 5')
+  expect(screen.queryByRole('button', { name: 'Codex' })).toBeNull()
 })
 
 it('asks for the list before the home’s sections and the sources', async () => {

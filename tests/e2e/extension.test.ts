@@ -77,11 +77,11 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
     ['signed-out', chatUrls.chatgpt, 'Sign in to this site'],
     ['signed-out', chatUrls.grok, 'Sign in to this site'],
     ['challenge', chatUrls.claude, 'browser check'],
-    ['usual', 'https://claude.ai/new', 'Open a conversation first'],
   ] as const
   for (const [mode, url, message] of [
     ...sampled(failures, 1),
     ['usual', 'https://claude.ai/share/share01', 'Messages: 101.'],
+    ['usual', 'https://claude.ai/cowork/cse_0123456789abcdef', 'Messages may be missing'],
     ['changed', chatUrls.deepseek, 'The site has changed'],
     ['no-token', chatUrls.gemini, 'only the text on the page was saved'],
     ['usual', `https://chat.example/t/1?key=${SITE_SECRET}`, 'Messages may be missing'],
@@ -89,7 +89,7 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
     sites.state.mode = mode
     expect((await capture(url)).text).toContain(message)
   }
-  expect((await ada.call('conversations.list', {})).items).toHaveLength(9)
+  expect((await ada.call('conversations.list', {})).items).toHaveLength(10)
   expect(sent.join()).toContain('Visible question')
   expect(sent.join()).not.toContain(SITE_SECRET)
   await ada.stop()
@@ -115,20 +115,29 @@ it('saves the open chat without a click where that is turned on', {
   await browser.saveAutomatically('claude.ai')
   await badge('7')
   const oneSave = sites.state.requests.splice(0)
+  const withoutFiles = oneSave.filter((request) => !request.endsWith('/picture'))
+  expect(withoutFiles).toHaveLength(oneSave.length - 1)
 
   sites.state.count = 8
   await page.evaluate(`document.querySelector('main').insertAdjacentHTML('beforeend', '<p>More</p>')`)
   await badge('9')
   expect((await ada.call('search.find', { q: '"claude message 7"' })).items).toHaveLength(1)
-  expect(sites.state.requests.splice(0)).toEqual(oneSave)
+  expect(sites.state.requests.splice(0)).toEqual(withoutFiles)
 
   await page.evaluate(`document.querySelector('main').replaceChildren()`)
   await badge('!')
   sites.state.requests.length = 0
 
-  // `renderer/extension/automatic.test.ts` tests rate limits without a browser.
+  // `renderer/extension/save.test.ts` and `automatic.test.ts` test these without a browser.
   if (soak) {
     sites.state.mode = 'rate-limit'
+    await page.reload()
+    await badge('…')
+    sites.state.mode = 'usual'
+    await badge('9')
+    expect(sites.state.requests.splice(0).slice(1)).toEqual(withoutFiles)
+
+    sites.state.mode = 'challenge'
     await page.reload()
     await stoppedSites().toMatchObject([{ site: 'claude', reason: 'challenge' }])
     await badge('!')

@@ -131,7 +131,7 @@ describe('an import', () => {
       await past(path).getByText(`${truth.conversations} conversations new or updated`).waitFor()
     await page
       .getByRole('status')
-      .filter({ hasText: / imported: \d conversations new or updated/ })
+      .filter({ hasText: / imported: \d new/ })
       .getByRole('link', { name: 'View report' })
       .first()
       .waitFor()
@@ -164,7 +164,7 @@ describe('an import', () => {
     await go('/import')
     await choose('Choose files', path)
     await goTo(page, 'Help')
-    await page.getByText(`“${basename(path)}” imported: ${truth.conversations} conversations new or updated.`).waitFor()
+    await page.getByText(`“${basename(path)}” imported: ${truth.conversations} new.`).waitFor()
     await link('View report').click()
     await heading(basename(path)).waitFor()
     await page.getByText(`${truth.conversations} conversations are new.`).waitFor()

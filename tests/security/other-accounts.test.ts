@@ -98,6 +98,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'notes.change': ({ note }) => [{ note, peer: 'A'.repeat(22) }],
   'notes.point': ({ note }) => [{ note, peer: 'A'.repeat(22), caret: null }],
   'search.find': ({ conversation }) => [{ q: plantsOf('chatgpt')['prose'], conversation }],
+  'extension.missing-files': ({ import: one }) => [{ import: one, pointers: [] }],
   'imports.get': ({ import: one }) => [{ import: one }],
   'imports.report': ({ import: one }) => [{ import: one }],
   'imports.cancel': ({ import: one }) => [{ import: one }],

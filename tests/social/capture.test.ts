@@ -53,6 +53,25 @@ describe('an automatic save', () => {
     expect(await capture(chat('deleted', 6))).toMatchObject({ id: conversation })
   })
 
+  it('learns which of its files the library lacks, and keeps the others', async () => {
+    const captured: Capture = {
+      site: 'chatgpt',
+      replies: [JSON.stringify({ ...siteReplies.chatgpt(4), conversation_id: 'files' })],
+    }
+    const missing = async (saved: Capture, pointers = ['file_01', 'file_other']) =>
+      (await node.call('extension.missing-files', { import: (await save(saved)).import, pointers })).pointers
+    expect(await missing(captured, [])).toEqual([])
+    expect(await missing(captured)).toEqual(['file_01'])
+    expect(await missing({ ...captured, files: [{ pointer: 'file_01', mime: 'image/png', base64: 'AA==' }] })).toEqual([])
+    expect(await missing(captured)).toEqual([])
+    await node.call('conversations.delete', { conversation: (await save(captured)).id as ConversationId })
+  })
+
+  it('is the only import whose files the extension can ask about', async () => {
+    const asked = { import: (await capture(chat('clicked', 2))).import, pointers: ['picture'] }
+    await expect(node.call('extension.missing-files', asked)).rejects.toMatchObject({ code: 'not-found' })
+  })
+
   it('leaves one entry in the list of imports, and dates its source only if it brought something', async () => {
     const started = Date.now()
     await save(chat('repeated', 4))
@@ -64,6 +83,17 @@ describe('an automatic save', () => {
     expect(await node.call('sources.list', {})).toEqual(sources)
     expect((await node.call('imports.list', {})).items.filter(({ watched }) => watched)).toHaveLength(1)
   })
+})
+
+it('counts an extension as outdated until it has named the node’s version', async () => {
+  const extension = async () => (await node.call('sources.list', {})).extension
+  await node.call('extension.check', {})
+  expect(await extension()).toEqual({ version: null, outdated: true })
+  const { version } = await node.call('extension.versions', { version: '0.0.0-a' })
+  expect(await extension()).toEqual({ version: '0.0.0-a', outdated: true })
+  await node.call('extension.versions', { version })
+  await node.call('extension.check', {})
+  expect(await extension()).toEqual({ version, outdated: false })
 })
 
 it('warns in the share preview about markup that was not understood', async () => {
@@ -406,7 +436,13 @@ describe('a browser extension’s API token, which can only add conversations', 
       const { verb, path } = addressOf(method)
       if ((await send(token, path.replace(/\{\w+\}/g, 'x'), { method: verb })).status !== 403) allowed.push(name)
     }
-    expect(allowed).toEqual(['extension.check', 'extension.capture', 'extension.report'])
+    expect(allowed).toEqual([
+      'extension.check',
+      'extension.capture',
+      'extension.missing-files',
+      'extension.versions',
+      'extension.report',
+    ])
     expect((await send(token, '/mcp', { method: 'POST' })).status).toBe(403)
     await expect(node.call('tokens.create', { name: 'Both', scopes: ['add', 'read'] })).rejects.toMatchObject({
       code: 'bad-request',

@@ -5,11 +5,14 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { Captured, capture, SourceList } from '../../contract/api/library/capture.ts'
 import { type Capture, type ChatSite, captureLimits, linkSiteOf } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
-import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'
+import { type ConversationId, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
 import type { HttpClient } from '../../ports/web.ts'
+import type { Library } from '../conversations/index.ts'
 import type { ImportJobs } from '../imports/index.ts'
+import { createExtensionFolder } from './extension-folder.ts'
 import { createLinkCopies, type LinkCopies, type OwnerCall } from './link-copies.ts'
+import { missingFiles } from './missing-files.ts'
 import { createRefusedLinks } from './refused-links.ts'
 import { fetchShare, linkIn, parseLink } from './share-links.ts'
 import { createSources } from './sources.ts'
@@ -19,6 +22,9 @@ interface CaptureDeps {
   stoppedFolders(account: Did): SourceList['stoppedFolders']
   web: Pick<HttpClient, 'request'> & { close(): void }
   ownerCall(account: Did): OwnerCall
+  library: Pick<Library, 'find' | 'tree' | 'messages'>
+  /** The built UI's folder. */
+  page: string | undefined
 }
 interface SaveOptions {
   automatic?: ChatSite | undefined
@@ -29,6 +35,8 @@ type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 /** Browsers stop an extension's worker whose request takes 30 seconds. */
 const WAIT_MS = 20_000
 const MAX_WAITING = 20
+/** Begins the `session` of an automatic save's import. */
+const AUTOMATIC = 'extension '
 const MATCHING = 'matching share links with imports'
 
 async function* limited(bytes: Bytes): AsyncIterable<Uint8Array> {
@@ -49,9 +57,11 @@ async function* wrapped(bytes: Bytes, time: number, isAutomatic: boolean): Async
 
 export function createCapture(
   context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'problems' | 'records' | 'scheduler' | 'storage'>,
-  { jobs, web, ownerCall, stoppedFolders }: CaptureDeps,
+  { jobs, web, ownerCall, stoppedFolders, library, page }: CaptureDeps,
 ): Feature<typeof capture> & { traceLinkCopies: LinkCopies['traceAll'] } {
   const sources = createSources(context)
+  const { agentFolders, version, databaseUrl } = context.config
+  const extensionFolder = createExtensionFolder({ home: agentFolders.home, page, version })
   const refused = createRefusedLinks(context)
   const copies = createLinkCopies(context, ownerCall)
   const afterImports = context.scheduler.scope(MATCHING)
@@ -96,7 +106,7 @@ export function createCapture(
   ): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
-    const repeated = automatic && ({ watched: true, session: `extension ${automatic}` } as const)
+    const repeated = automatic && ({ watched: true, session: AUTOMATIC + automatic } as const)
     const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now(), automatic !== undefined), {
       ...repeated,
       private: isPrivate,
@@ -130,11 +140,30 @@ export function createCapture(
   }
 
   return {
+    start: () => extensionFolder.update().catch(context.failed('updating the browser extension’s folder')),
     stop: () => web.close(),
     traceLinkCopies: copies.traceAll,
     handlers: {
       'extension.info': async () => ({ desktop: context.config.deviceKind === 'desktop' }),
-      'extension.check': async () => ({}),
+      async 'extension.check'(_, { account }) {
+        await sources.noteExtension(account)
+        return {}
+      },
+      async 'extension.versions'(input, { account }) {
+        await sources.noteExtension(account, input.version)
+        return { version }
+      },
+      async 'extension.missing-files'({ import: run, pointers }, { account }) {
+        const owner = context.accountOf(account)
+        const { record } = await jobs.get(owner, fromBase32(run))
+        const conversation = record.session?.startsWith(AUTOMATIC) && (await importedBy(account, run))
+        if (!conversation) throw new VivimError('not-found')
+        return { pointers: await missingFiles(library, owner, conversation, pointers) }
+      },
+      async 'extension-folder.write'() {
+        if (databaseUrl !== undefined) throw new VivimError('forbidden', 'A cluster has no browser. Download the extension.')
+        return { path: await extensionFolder.write() }
+      },
       'extension.capture': ({ automatic }, { account, body, signal }) =>
         save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, { automatic }),
       async 'extension.report'({ site, stopped }, { account }) {

@@ -8,10 +8,13 @@ import { sources } from '../../contract/content.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sourceFacts } from '../../contract/library/sources.ts'
+import { isOlderVersion } from '../../contract/versions.ts'
 import { type ScopedCall, states, whereOpen } from '../conversations/index.ts'
 
 /** The extension repeats its report whenever a chat is opened, so only the report of a removed or unused one expires. */
 const REPORT_MS = 14 * DAY
+/** After this long without a call, the extension counts as removed. */
+const EXTENSION_MS = 60 * DAY
 
 /** Outcomes 0 and 1 are `imported` and `updated`. */
 const selectLatest = (open: string): string => `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p
@@ -25,9 +28,11 @@ export interface Sources {
   list(call: ScopedCall): Promise<Omit<SourceList, 'stoppedFolders'>>
   /** Null says that the site works again, or was turned off. */
   report(account: Did, site: ChatSite, reason: StopReason | null): Promise<void>
+  /** The extension has called. Before 0.9.0 it gives no version. */
+  noteExtension(account: Did, version?: string): Promise<void>
 }
 
-export function createSources(context: ContextWith<'clock' | 'problems' | 'storage'>): Sources {
+export function createSources(context: ContextWith<'clock' | 'config' | 'problems' | 'storage'>): Sources {
   const stopped = createCache<SourceList['stoppedSites'][number]>(context, {
     name: 'capture.stopped-site',
     source: 'none',
@@ -35,6 +40,18 @@ export function createSources(context: ContextWith<'clock' | 'problems' | 'stora
     time: ({ at }) => at,
     limits: () => ({ items: 100, bytes: 1024 * 1024 }),
   })
+  const extensions = createCache<{ version: string | null; at: number }>(context, {
+    name: 'capture.extension',
+    source: 'none',
+    subject: { account: 'any', library: 'any' },
+    time: ({ at }) => at,
+    limits: () => ({ items: 100, bytes: 1024 * 1024 }),
+  })
+  async function extensionOf(account: Did): Promise<Pick<SourceList, 'extension'>> {
+    const { version = null, at = -Infinity } = (await extensions.get(account, 'last')) ?? {}
+    if (context.clock.now() - at >= EXTENSION_MS) return {}
+    return { extension: { version, outdated: version === null || isOlderVersion(version, context.config.version) } }
+  }
   const stoppedSites = async (account: Did) =>
     (await stopped.getMany(account, chatSites)).flatMap((report) =>
       report && context.clock.now() - report.at < REPORT_MS ? report : [],
@@ -61,7 +78,13 @@ export function createSources(context: ContextWith<'clock' | 'problems' | 'stora
         items: rows.map(({ source, latest }) => ({ source: sources[source] ?? 'transcript', last: Number(latest) })),
         next: null,
         stoppedSites: await stoppedSites(account),
+        ...(await extensionOf(account)),
       }
+    },
+    async noteExtension(account, given) {
+      const [known, at] = [await extensions.get(account, 'last'), context.clock.now()]
+      const version = given ?? known?.version ?? null
+      if (!known || known.version !== version || at - known.at > DAY) await extensions.put(account, 'last', { version, at })
     },
     async report(account, site, reason) {
       if (reason) await stopped.put(account, site, { site, reason, at: context.clock.now() })

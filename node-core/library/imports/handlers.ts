@@ -170,6 +170,7 @@ const runView = (record: ImportRecord) => ({
   started: record.started,
   finished: record.finished,
   conversations: record.conversations,
+  ...(record.report && { updated: record.report.conversations.updated }),
   messages: record.messages,
   ...(record.report?.conversations.unreadableTotal ? { unreadable: record.report.conversations.unreadableTotal } : {}),
   ...(record.report?.conversations.deleted ? { deleted: record.report.conversations.deleted } : {}),

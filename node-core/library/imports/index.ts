@@ -5,3 +5,4 @@ export { suggestFolders } from './watching/suggestions.ts'
 
 /** Reads single sessions from opencode's database. It is loaded only when needed. */
 export const loadOpencodeReader = () => import('./formats/opencode/one-session.ts')
+export { idOfPointer } from './formats/chatgpt/assets.ts'

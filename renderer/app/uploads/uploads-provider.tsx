@@ -2,6 +2,7 @@ import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'rea
 import { useLocation } from 'wouter'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { isWatchedSessionImport } from '../../../node-core/contract/library/import-notifications.ts'
+import { importResult } from '../../components/format/import-result.ts'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { type ImportRun, isInProgress, useImports, useImportsChanged } from '../../queries/library/imports.ts'
 import { useClient } from '../client-context.tsx'
@@ -74,7 +75,7 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const [announcement, setAnnouncement] = useState('')
   useEffect(() => {
     const say = (run: ImportRun) => {
-      const { id, name, state, conversations, unreadable = 0, deleted } = run
+      const { id, name, state, unreadable = 0, deleted } = run
       if (state !== 'done' && state !== 'failed') return
       if (state === 'done' && isWatchedSessionImport(run)) return
       if (run.error?.choices) {
@@ -83,7 +84,11 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
         else if (where.current !== to) toast({ words: name, link: { to, words } })
         return
       }
-      const result = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
+      const result = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, {
+        name,
+        result: importResult(run, text),
+        unreadable,
+      })
       const words = deleted ? `${result} ${text('library.deleted.left-out', { count: deleted })}` : result
       if (showsImport(where.current, id)) setAnnouncement(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })

@@ -13,8 +13,15 @@ import css from './drop-area.module.css'
 /** Supported by all browsers but missing from React's types. */
 const wholeFolders = { webkitdirectory: '' }
 
+interface DropAreaProps {
+  restores?: boolean
+  /** Another button on the screen is the filled one. */
+  isSecondary?: boolean
+  chosen?: () => void
+}
+
 /** File and folder pickers for imports. Drops are handled window-wide. A phone has neither drops nor folders. */
-export function DropArea({ restores = false, chosen }: { restores?: boolean; chosen?: () => void }) {
+export function DropArea({ restores = false, isSecondary = false, chosen }: DropAreaProps) {
   const text = useText()
   const [, uploads] = useUploads()
   const [isPrivate] = usePrivateImports()
@@ -43,7 +50,7 @@ export function DropArea({ restores = false, chosen }: { restores?: boolean; cho
         {text(restores ? 'library.deleted.choose' : isTouch ? 'imports.area.touch.what' : 'imports.drop.what')}
       </p>
       <div className={css.actions}>
-        <Button kind={isTouch ? 'plain' : 'primary'} onClick={() => choose('files', files.current)}>
+        <Button kind={isTouch || isSecondary ? 'plain' : 'primary'} onClick={() => choose('files', files.current)}>
           {text('imports.choose.files')}
         </Button>
         {!isTouch && <Button onClick={() => choose('folder', folder.current)}>{text('imports.choose.folder')}</Button>}

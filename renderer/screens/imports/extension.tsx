@@ -6,9 +6,9 @@ import { Button } from '../../components/button.tsx'
 import { CodeLine } from '../../components/command.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Page as Frame } from '../../components/page.tsx'
-import { Actions, HelpText, Page, PageSection } from '../../components/parts.tsx'
+import { Actions, Page, PageSection } from '../../components/parts.tsx'
 import { useWrite } from '../../queries/api.ts'
-import { useStatus } from '../../queries/status.ts'
+import { Installation } from './extension-installation.tsx'
 
 export default function Extension({ pairing }: { pairing: string | undefined }) {
   const text = useText()
@@ -50,32 +50,5 @@ function Confirmation({ pairing }: { pairing: string }) {
         <Link href="/settings/api">{text('extension.revoke')}</Link>
       </p>
     </PageSection>
-  )
-}
-
-function Installation() {
-  const text = useText()
-  const address = useStatus().data?.address
-  return (
-    <>
-      <p>
-        <a href="/vivim-extension.zip" download>
-          {text('extension.download')}
-        </a>
-      </p>
-      <PageSection title={text('extension.chromium')}>
-        <p>{text('extension.chromium.steps')}</p>
-        <CodeLine line="chrome://extensions" />
-      </PageSection>
-      <PageSection title={text('extension.firefox')}>
-        <p>{text('extension.firefox.steps')}</p>
-        <CodeLine line="about:debugging#/runtime/this-firefox" />
-      </PageSection>
-      <PageSection title={text('extension.connect')}>
-        <p>{text('extension.connect.steps')}</p>
-        <CodeLine line={location.protocol === 'https:' ? location.origin : (address ?? '')} />
-      </PageSection>
-      <HelpText>{text('extension.terms')}</HelpText>
-    </>
   )
 }

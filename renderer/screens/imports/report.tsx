@@ -15,6 +15,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { Page } from '../../components/page.tsx'
 import { type ImportRun, isInProgress, useImport, useImportReport } from '../../queries/library/imports.ts'
 import { RunningImport } from './active-imports.tsx'
+import { ExtensionOffer } from './extension-offer.tsx'
 import { Failure } from './failure.tsx'
 import { formatName } from './format-name.ts'
 import { ImportStats } from './import-stats.tsx'
@@ -81,6 +82,7 @@ function ReportBody({ run }: { run: ImportRun }) {
       {error && !isVivimError(error, 'not-found') && <ErrorNotice error={error} again={() => void refetch()} />}
       {report && state !== 'failed' && <Summary report={report} state={state} />}
       {kept && !!report?.conversations.deleted && <LeftOut run={run} count={report.conversations.deleted} />}
+      {state === 'done' && <ExtensionOffer />}
       {ended && !choices && <ReportActions run={run} report={report} />}
       {report && state !== 'failed' && (
         <>

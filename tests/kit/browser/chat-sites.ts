@@ -169,7 +169,11 @@ function privateReply({ pathname, searchParams }: URL, headers: IncomingHttpHead
   const needsToken = /^\/(?:backend-api|api\/v0)\//.test(pathname)
   const signedIn = needsToken ? headers.authorization === `Bearer ${SITE_SECRET}` : headers.cookie?.includes(SITE_SECRET)
   if (!signedIn || mode === 'signed-out') return 401
-  if (pathname === '/api/organizations') return [{ uuid: 'org' }]
+  if (pathname === '/api/organizations')
+    return [
+      { uuid: 'api', capabilities: ['api'] },
+      { uuid: 'org', capabilities: ['chat'] },
+    ]
   if (pathname === '/api/picture') return PIXEL
   if (pathname === '/backend-api/files/download/file_01') return { download_url: '/api/picture' }
   if (mode === 'changed') return { thread: { turns: [] } }
@@ -186,6 +190,7 @@ function privateReply({ pathname, searchParams }: URL, headers: IncomingHttpHead
   }
   const routes: Record<string, string | undefined> = {
     '/api/organizations/org/chat_conversations/chat01': repliesOf('claude', count)[0],
+    '/api/organizations/org/chat_snapshots/team01': repliesOf('claude', count)[0],
     '/u/1/_/BardChatUi/data/batchexecute': repliesOf('gemini', count)[0],
     '/api/v0/chat/history_messages': repliesOf('deepseek', count)[0],
     '/rest/app-chat/conversations/chat01': repliesOf('grok', count)[0],
@@ -202,7 +207,7 @@ export function siteResponse(url: URL, sent: IncomingHttpHeaders, { mode, count 
     headers,
   })
   if (mode === 'challenge') return respond(403, '<html>Just a moment', { 'cf-mitigated': 'challenge' })
-  if (mode === 'rate-limit') return respond(429, '{}')
+  if (mode === 'rate-limit') return respond(429, '{}', { 'retry-after': '12' })
   if (url.host === 'g.co') return respond(302, '', { location: 'https://gemini.google.com/share/share01' })
   if (url.host === 'assets.grok.com')
     return respond(200, PIXEL, { 'access-control-allow-origin': 'https://grok.com', 'access-control-allow-credentials': 'true' })

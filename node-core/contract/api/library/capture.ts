@@ -1,10 +1,11 @@
 /** Saving one conversation: from the browser extension, a share link or copied text. */
 
 import { z } from 'zod'
-import { chatSites, extensionKeyPattern, extensionRoot, stopReasons } from '../../capture.ts'
+import { captureLimits, chatSites, extensionKeyPattern, extensionRoot, stopReasons } from '../../capture.ts'
 import { sources } from '../../content.ts'
 import { speakerAnswer } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
+import { versionPattern } from '../../versions.ts'
 import { conversationId, count, importAsPrivate, importId, label, nothing, time } from '../fields.ts'
 import { finding } from './imports.ts'
 
@@ -31,6 +32,13 @@ const sourceList = z.object({
   stoppedFolders: z
     .array(z.object({ name: z.string().describe('Its program’s name, or its own.'), code: z.string() }))
     .describe('Watched folders that cannot be read, or whose newest session cannot be imported.'),
+  extension: z
+    .object({
+      version: z.string().nullable().describe('Null before 0.9.0.'),
+      outdated: z.boolean().describe('Whether the node is newer.'),
+    })
+    .optional()
+    .describe('The browser extension that was last in use. Absent if none was for 60 days.'),
 })
 export type SourceList = z.output<typeof sourceList>
 
@@ -115,6 +123,40 @@ export const capture = defineMethods({
     }),
     output: captured,
     errors: importErrors,
+  },
+  'extension.missing-files': {
+    http: `POST ${extensionRoot}/files`,
+    summary: 'Says which of the given files the library lacks for the conversation that an automatic save has just brought.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'write',
+    addOnly: true,
+    reads: 'nothing',
+    input: z.strictObject({ import: importId, pointers: z.array(z.string().max(4096)).max(captureLimits.pointers) }),
+    output: z.object({ pointers: z.array(z.string()) }),
+    errors: ['not-found'],
+  },
+  'extension.versions': {
+    http: `POST ${extensionRoot}/version`,
+    summary: 'Takes the browser extension’s version, and returns the node’s.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'write',
+    addOnly: true,
+    reads: 'nothing',
+    input: z.strictObject({ version: z.string().regex(versionPattern) }),
+    output: z.object({ version: z.string() }),
+    errors: [],
+  },
+  'extension-folder.write': {
+    http: 'POST /api/v1/extension-folder',
+    summary: 'Writes the browser extension to its folder on the node’s computer. The node then updates that folder.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: z.object({ path: z.string() }),
+    errors: ['not-found', 'already-there', 'storage-full'],
   },
   'extension.report': {
     http: `POST ${extensionRoot}/sites`,

@@ -60,6 +60,7 @@ const run = z
     started: time,
     finished: time.nullable(),
     conversations: count.describe('Conversations added or updated.'),
+    updated: count.optional().describe('Those of `conversations` that the library already had. Present once there is a report.'),
     messages: count,
     unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
     deleted: count.optional().describe('Conversations that were left out, because you had deleted them.'),

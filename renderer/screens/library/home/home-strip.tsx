@@ -1,6 +1,8 @@
 import { Link } from 'wouter'
+import { useClock } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
+import { staleSources, useSources } from '../../../queries/library/sources.ts'
 import css from './home.module.css'
 import { TitleOf } from './section.tsx'
 
@@ -9,10 +11,13 @@ export function HomeStrip() {
   const text = useText()
   const last = useRecentlyRead().data?.items[0]
   const hasNews = Boolean(useNews().data?.items.length)
+  const isStale = staleSources(useSources({ fresh: false }).data, useClock()()).some(({ hasFolder }) => !hasFolder)
   return (
     <div className={css.strip}>
       <Link href="/overview">
-        <small data-new={hasNews || undefined}>{text(hasNews ? 'library.home.new.short' : 'library.home.parts')}</small>
+        <small data-new={hasNews || undefined}>
+          {text(hasNews ? 'library.home.new.short' : isStale ? 'library.home.stale' : 'library.home.parts')}
+        </small>
         <span className={css.title}>{text('library.home')}</span>
       </Link>
       {last && (

@@ -21,6 +21,7 @@ import { useItems } from '../../../queries/api.ts'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
 import { sampleName, useImports } from '../../../queries/library/imports.ts'
 import { useProjects } from '../../../queries/library/projects.ts'
+import { useSources } from '../../../queries/library/sources.ts'
 import { useStatus } from '../../../queries/status.ts'
 import { isFolded } from '../entries.ts'
 import { SampleOffer } from '../sample-offer.ts'
@@ -52,12 +53,13 @@ export function Home() {
   const { runs } = useImports()
   const [read, news, starred, projects] = [useRecentlyRead(), useNews(), useStarredPassages(firstStars), useProjects()]
   const sessions = useSessions()
+  const sources = useSources({ fresh: false })
   const latest = useChats(latestChats)
   const { data: questions = [] } = useItems(projectMethods['projects.questions'], { fresh: true })
   // The sections appear together, so that none moves under the pointer.
   const isReady = useLatch(
     latest !== undefined &&
-      [read, news, projects].every(({ data, error }) => data || error) &&
+      [read, news, projects, sources].every(({ data, error }) => data || error) &&
       [starred, sessions].every(({ items, error }) => items || error),
   )
   const isSettled = useSettled()
@@ -104,6 +106,7 @@ export function Home() {
           {areChatsNewer && isSettled && <PastChats now={now} shown={chats} />}
         </div>
         <div>
+          <StaleSources now={now} />
           <Section title={text('library.home.continue')} first={3} layout="cards">
             {read.data?.items.slice(0, 3).map((one) => (
               <Link key={one.conversation} href={`/c/${one.conversation}`}>
@@ -138,7 +141,6 @@ export function Home() {
               />
             ))}
           </Section>
-          {isSettled && <StaleSources now={now} />}
         </div>
       </div>
       {runs?.some(({ name }) => name === sampleName) && <SampleOffer offer={false} />}

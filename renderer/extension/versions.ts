@@ -1,0 +1,36 @@
+/** Keeps the extension and the node in step. */
+import { textAt } from '../../node-core/contract/capture.ts'
+import { isOlderVersion } from '../../node-core/contract/versions.ts'
+import { browser } from './browser.ts'
+import { type Connection, callNode } from './node.ts'
+
+/** Leaves time to answer the popup or the tab, and to read the answer. */
+const RELOAD_DELAY_MS = 2000
+
+const versionOf = (manifest: unknown): string => textAt(manifest, 'version_name') ?? textAt(manifest, 'version') ?? ''
+const runningVersion = (): string => versionOf(browser.runtime.getManifest())
+
+export type Mismatch = 'extension-older' | 'node-older'
+
+/** Also tells the node, which shows the same in the app. Undefined if the versions are equal, or the node's is unknown. */
+export async function exchangeVersions(connection: Connection): Promise<Mismatch | undefined> {
+  const own = runningVersion()
+  const response = await callNode(connection, '/version', JSON.stringify({ version: own }))
+  // A node before 0.9.0 lacks the route.
+  if (response?.status === 404) return 'node-older'
+  const other = (response?.ok && textAt(await response.json().catch(() => undefined), 'version')) || ''
+  return isOlderVersion(own, other) ? 'extension-older' : isOlderVersion(other, own) ? 'node-older' : undefined
+}
+
+/**
+ * Restarts the extension if the node has replaced its folder, and returns whether it does. The browser reads an unpacked
+ * extension's files at each use, so the running background script would otherwise inject the scripts of another version.
+ */
+export async function reloadIfReplaced(): Promise<boolean> {
+  const stored = await fetch(browser.runtime.getURL('manifest.json'), { cache: 'no-store' })
+    .then(async (response) => versionOf(await response.json()))
+    .catch(() => '')
+  if (!stored || stored === runningVersion()) return false
+  setTimeout(() => browser.runtime.reload(), RELOAD_DELAY_MS)
+  return true
+}
