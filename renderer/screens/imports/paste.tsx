@@ -60,6 +60,7 @@ export default function Paste() {
           <Notice kind="warning">
             <p>{text('extension.shared.lost')}</p>
           </Notice>
+          <ImportReaders />
           <DropArea chosen={() => navigate('/import', { replace: true })} />
         </>
       )}
