@@ -1,5 +1,5 @@
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
@@ -39,7 +39,9 @@ const filesIn = async (folder: string): Promise<Record<string, string>> => {
   const names = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((one) => one.isFile())
   const paths = names.map(({ parentPath, name }) => join(parentPath, name)).filter((path) => !path.endsWith('lock.db'))
   return Object.fromEntries(
-    await Promise.all(paths.sort().map(async (path) => [path.slice(folder.length + 1), await readFile(path, 'utf8')])),
+    await Promise.all(
+      paths.sort().map(async (path) => [path.slice(folder.length + 1).replaceAll(sep, '/'), await readFile(path, 'utf8')]),
+    ),
   )
 }
 
@@ -51,9 +53,9 @@ const settled = {
   'store.db': 'new',
   'blobs/b': 'new',
   'restored.txt': aside,
-  ...Object.fromEntries(Object.entries(old).map(([name, text]) => [join(aside, name), text])),
-  [join(aside, 'keychain.txt')]: 'file',
-  [join(aside, 'keychain.json')]: 'keys',
+  ...Object.fromEntries(Object.entries(old).map(([name, text]) => [`${aside}/${name}`, text])),
+  [`${aside}/keychain.txt`]: 'file',
+  [`${aside}/keychain.json`]: 'keys',
 }
 
 it('replaces the database only when a prepared restore is applied, and moves the old database to a subfolder', async () => {

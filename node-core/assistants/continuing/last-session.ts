@@ -1,7 +1,7 @@
 /** Finds a folder's newest session file. It reads times, and only the first line of those that could be the newest. */
 import { hash } from 'node:crypto'
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { attempt } from '../../contract/attempt.ts'
 import { parseOrUndefined, textAt } from '../../contract/capture.ts'
 import { rolloutIds, withAncestors } from '../../text/rollout-names.ts'
@@ -45,7 +45,7 @@ function claudeProjects({ agentFolders }: AgentHost, folder: string): string[] {
 const filesIn = (folder: string, name: RegExp, recursive = false): string[] =>
   (attempt(() => readdirSync(folder, { recursive, withFileTypes: true })) ?? [])
     .filter((entry) => entry.isFile() && name.test(entry.name))
-    .map((entry) => `${entry.parentPath}/${entry.name}`)
+    .map((entry) => entry.parentPath + sep + entry.name)
 
 function newestFirst(paths: readonly string[]): SessionFile[] {
   return paths

@@ -1,6 +1,6 @@
 /** An empty home folder, for tests that edit agents' settings in their own process. */
 import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import type { AgentHost } from '../../../node-core/assistants/host.ts'
 import { agentFolders } from '../../../node-core/config/agent-folders.ts'
 import { testFolder } from '../cleanup.ts'
@@ -24,7 +24,7 @@ export function agentHome(name = '') {
   const files = (): Record<string, string> =>
     Object.fromEntries(
       globSync(['**', '.*', '.*/**'], { cwd: home }).flatMap((name) =>
-        statSync(join(home, name)).isFile() ? [[name, read(name)]] : [],
+        statSync(join(home, name)).isFile() ? [[name.replaceAll(sep, '/'), read(name)]] : [],
       ),
     )
   return { home, host, put, read, files }

@@ -11,7 +11,7 @@ import { testJobs } from '../../../../tests/kit/store/jobs.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { openSnapshot } from '../reading/database.ts'
-import { memoryFile } from '../reading/export-file.ts'
+import { exportFile, memoryFile } from '../reading/export-file.ts'
 import { type KnownFolders, suggestFolders } from '../watching/suggestions.ts'
 
 const fixture = join(import.meta.dirname, '../../../../tests/fixtures/agents/opencode.db')
@@ -49,6 +49,15 @@ it('imports committed rows but not uncommitted ones from an SQLite database that
   addPrompt(2)
   const { report } = await importInto(store, data)
   expect(report).toMatchObject({ messages: { total: 3 }, warnings: [], conversations: { unreadable: [] } })
+})
+
+it('never reads a database’s -shm file, which Windows locks', async () => {
+  runOpencode()
+  addPrompt(1)
+  const { name, files } = sourceOf({ 'opencode.db': readFileSync(path), 'opencode.db-wal': readFileSync(`${path}-wal`) })
+  const locked = exportFile('opencode.db-shm', 32_768, () => expect.unreachable())
+  const { report } = await importInto(store, { name, files: [...files, { ...locked, local: `${path}-shm` }] })
+  expect(report).toMatchObject({ messages: { total: 3 }, warnings: [] })
 })
 
 it.each(['wal', 'delete'])(

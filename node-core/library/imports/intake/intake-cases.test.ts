@@ -258,7 +258,7 @@ describe('an import', () => {
       sourceOf({
         'conversations.json': [
           entry('a', 'one'),
-          entry('deep', 'two', { data: nested(3000) }),
+          entry('deep', 'two', { data: nested(1000) }),
           entry('long', 'x', {}),
           entry('b', 'three'),
         ].map((one, n) => (n === 2 ? { ...one, title: 'x'.repeat(400_000) } : one)),

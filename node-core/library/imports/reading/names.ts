@@ -73,9 +73,14 @@ export const isArchiveName = (path: string): boolean => /\.(?:zip|tgz|tzst|tar(?
 const compressedData = /\.(?:jsonl?|ndjson|csv|html|md)\.(?:gz|zstd?)$/i
 const exportName = /^(?:conversations_|takeout|data-|chatgpt|claude|deepseek|grok|[\da-f]{64}-)|-chatgpt-\d/i
 
-/** Whether the name suggests text that a format may read. Google AI Studio's files have no extension. */
+/**
+ * Whether the name suggests text that a format may read. Google AI Studio's files have no extension. SQLite's journals are not text,
+ * and Windows refuses to read `-shm` while another program has it locked.
+ */
 export const isDataName = (path: string): boolean =>
-  !isAttachment(path) && (/\.(?:jsonl?|ndjson|[ct]sv|html?|md|markdown|txt)$/i.test(path) || !/\.\w{1,8}$/.test(path))
+  !isAttachment(path) &&
+  !isDatabaseName(path, true) &&
+  (/\.(?:jsonl?|ndjson|[ct]sv|html?|md|markdown|txt)$/i.test(path) || !/\.\w{1,8}$/.test(path))
 
 export const databaseEndings = ['.db', '.sqlite', '.sqlite3', '.vscdb'] as const
 /** Matches a SQLite database, or with `journals` also the files that SQLite keeps beside it. */
