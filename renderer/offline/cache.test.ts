@@ -166,6 +166,34 @@ describe('queries on the offline cache', () => {
     expect(titles.total).toBe(2)
   })
 
+  it('find a conversation whose title and messages together have the words', async () => {
+    for (const n of [1, 2]) await held.put(wholeOf(n, {}, n === 1 ? 'the needle' : 'hay'), n)
+    const find = async (q: string, perConversation = true) =>
+      search['search.find'].output.parse(await answer(search['search.find'], { q, perConversation })).items
+    expect(await find('title needle')).toMatchObject([{ snippet: { text: 'the needle' }, also: [{ kind: 'title' }] }])
+    expect(await find('title needle', false)).toEqual([])
+    expect(await find('title -needle')).toMatchObject([{ conversation: { id: idOf(2) } }])
+    expect(await find('needle OR hay')).toHaveLength(2)
+  })
+
+  it('decrypt a conversation for search again only after it has changed', async () => {
+    for (const n of [1, 2]) await held.put(wholeOf(n, {}, 'the needle'), n, 0, 'first')
+    const decrypted = new Set<string>()
+    const counting: OfflineCache = { ...held, part: (of, part) => held.part(of, part).finally(() => decrypted.add(of)) }
+    const find = createReadHandlers(counting).get(search['search.find'])
+    async function searched(q: string) {
+      decrypted.clear()
+      const { total } = search['search.find'].output.parse(await find?.({ q, archived: false }))
+      return { total, decrypted: [...decrypted].sort() }
+    }
+    expect(await searched('hay')).toEqual({ total: 0, decrypted: [idOf(1), idOf(2)].sort() })
+    expect(await searched('needle')).toEqual({ total: 2, decrypted: [] })
+    await createOfflineCache(database).put(wholeOf(1, {}, 'hay'), 1, 0, 'second')
+    expect(await searched('needle')).toEqual({ total: 1, decrypted: [idOf(1)] })
+    await createOfflineCache(database).drop([idOf(2)])
+    expect(await searched('needle')).toEqual({ total: 0, decrypted: [] })
+  })
+
   it('include notes that belong to no conversation, unless the query is limited to certain conversations', async () => {
     await held.put(wholeOf(1), 1)
     const note = { id: 'a'.repeat(26) as NoteId, target: null, text: 'a needle', revision: 'r', created: 1, updated: 1 }

@@ -20,14 +20,21 @@ describe('offline text search', () => {
   })
 
   it('matches a quoted phrase only in that word order, and rejects text that has a word excluded with a minus sign', () => {
-    expect(found('less water, more salt', '"more salt"')).toEqual(['more salt'])
+    expect(found('less water, more salt', '"more salt"')).toEqual(['more', 'salt'])
     expect(found('salt, more', '"more salt"')).toBeUndefined()
     expect(found('less water', 'water -less')).toBeUndefined()
     expect(found('water', '-less')).toBeUndefined()
   })
 
+  it('follows the node’s rules for OR, plurals and camel case', () => {
+    expect(found('Green tea', 'coffee OR tea green')).toEqual(['Green', 'tea'])
+    expect(found('Black or green', 'coffee OR tea green')).toBeUndefined()
+    expect(found('two batteries', 'battery')).toEqual(['batteries'])
+    expect(found('parseHttpResponse', 'HttpResponse')).toEqual(['HttpResponse'])
+  })
+
   it('finds words of scripts that have no spaces between them', () => {
-    expect(found('月はなぜ同じ面を見せる', '同じ面')).toEqual(['同じ面'])
+    expect(found('月はなぜ同じ面を見せる', '同じ面')).toEqual(['同じ', 'じ面'])
   })
 
   it('highlights only ranges inside the text, for any text', () => {
@@ -48,7 +55,7 @@ describe('offline text search', () => {
 
   it('returns a short snippet around the first match in a long text, with the match highlighted', () => {
     const text = `${'a '.repeat(200)}needle ${'b '.repeat(200)}`
-    const { text: shown, marks } = snippetOf(text, findMatches(text, queryOf('needle', false)) ?? [])
+    const { text: shown, marks } = snippetOf(text, queryOf('needle', false))
     expect(marks.map(([from, to]) => shown.slice(from, to))).toEqual(['needle'])
     expect(shown.length).toBeLessThan(250)
   })

@@ -12,7 +12,7 @@ import type { ConversationId, MessageId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { type Note, type OfflineCache, type Path, standaloneKey } from './cache.ts'
 import { cursorFor, facetsOf, listCached, offsetIn } from './listing.ts'
-import { type Hit, type SearchInput, searchCached } from './search.ts'
+import { createOfflineSearch, type Hit, type SearchInput } from './search.ts'
 
 /** An offline handler. Throws `not-found` as the node would, or `unavailable` on a cache miss. */
 export type OfflineHandler = (input: unknown, signal?: AbortSignal) => Promise<unknown>
@@ -82,7 +82,7 @@ export function createReadHandlers(
     const from = offsetIn(cursor)
     return { items: all.slice(from, from + limit), next: from + limit < all.length ? cursorFor(from + limit) : null }
   })
-  add(search['search.find'], (input, signal) => searchCached(held, searchSocial, input, signal))
+  add(search['search.find'], createOfflineSearch(held, searchSocial))
   for (const [method, name] of cachedVerbatim)
     answers.set(method, async (input) => {
       const kept = method.output.safeParse(await held.global(name))

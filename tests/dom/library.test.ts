@@ -2,11 +2,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { DAY } from '../../node-core/contract/durations.ts'
 import { siteReplies } from '../kit/browser/chat-sites.ts'
 import { forTest, testFolder } from '../kit/cleanup.ts'
-import { openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { fill, openApp, press, screen, shows, user, waitFor } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession, importFile } from '../kit/social/sessions.ts'
 
@@ -117,4 +117,47 @@ it('shows the older starred passages on request', async () => {
   expect(passages.querySelectorAll('li')).toHaveLength(3)
   await press('Show more', passages)
   await expect.poll(() => passages.querySelectorAll('li').length).toBe(4)
+})
+
+describe('the list’s rows', () => {
+  const titles = () =>
+    [...document.querySelectorAll('[data-conversation]')].map((row) => /Chat \d+|Ferry/.exec(row.textContent)?.[0])
+  const row = (title: string) => document.querySelectorAll<HTMLElement>('[data-conversation]')[titles().indexOf(title)]
+  /** Chat 0 is the newest. */
+  async function nodeWithChats(count: number) {
+    const node = forTest(await socialNode())
+    const path = join(testFolder(), 'conversations.json')
+    const chat = (n: number) => ({ ...siteReplies.chatgpt(2 * (count - n)), conversation_id: `chat${n}`, title: `Chat ${n}` })
+    writeFileSync(path, JSON.stringify(Array.from({ length: count }, (_, n) => chat(n))))
+    await importFile(node, path)
+    return node
+  }
+
+  it('begin with a starred chat that is beyond the first page', async () => {
+    const node = await nodeWithChats(62)
+    const oldest = (await node.call('conversations.list', { limit: 100 })).items.at(-1)
+    await node.call('conversations.edit', { conversation: oldest.id, starred: true })
+    await openApp(node, '/')
+    await expect.poll(() => titles().slice(0, 2)).toEqual(['Chat 61', 'Chat 0'])
+  })
+
+  it('are selected as a range with Shift', async () => {
+    await openApp(await nodeWithChats(5), '/')
+    await user.keyboard('{Shift>}')
+    for (const title of ['Chat 3', 'Chat 1']) await user.click(await waitFor(() => row(title) ?? expect.unreachable()))
+    await user.keyboard('{/Shift}')
+    expect(titles().filter((title) => row(title).ariaChecked === 'true')).toEqual(['Chat 1', 'Chat 2', 'Chat 3'])
+  })
+
+  it('are renamed and shared from their menu', async () => {
+    await openApp(await nodeWithChats(1), '/')
+    await press('Actions')
+    await press('Rename')
+    await fill(screen.findByRole('textbox', { name: 'Title' }), 'Ferry')
+    await press('Save')
+    await expect.poll(titles).toEqual(['Ferry'])
+    await press('Actions')
+    await press('Share')
+    await shows('chatgpt message 0', await screen.findByRole('dialog'))
+  })
 })

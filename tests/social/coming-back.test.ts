@@ -1,5 +1,5 @@
 /** Who hears of a reply, and what the feed says is new. */
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, noticesAbout, publish } from '../kit/social/feed.ts'
 
@@ -58,6 +58,38 @@ it('lists an old post with a new reply before a new post, also after the feed wa
   expect(counts).toMatchObject({ posts: 1, replies: 1 })
   await ada.call('feed.mark-seen', {})
   expect(await feedIds(ada, { since })).toEqual([old, fresh])
+})
+
+describe('a post that was shared with one friend', () => {
+  async function counts() {
+    const { unread, elsewhere = 0 } = await ada.call('notifications.list', {})
+    const { posts, replies = 0 } = await ada.call('feed.unread', {})
+    return { feed: posts, replies, bell: unread - elsewhere, total: unread }
+  }
+  const nothing = { feed: 0, replies: 0, bell: 0, total: 0 }
+  beforeEach(() => Promise.all([ada.call('feed.mark-seen', {}), ada.call('notifications.read', {})]))
+
+  it.each([
+    ['by itself', (id: string) => ({ posts: [id] })],
+    ['in the feed', () => ({})],
+  ])('is unread only in the feed, and nowhere once it is seen %s', async (_, seen) => {
+    const id = await publish(bo, 'For you', { people: [ada.did] })
+    expect(await counts()).toEqual({ ...nothing, feed: 1, total: 1 })
+    await ada.call('feed.mark-seen', seen(id))
+    expect(await counts()).toEqual(nothing)
+    expect((await ada.call('notifications.list', {})).items[0]).toMatchObject({ subject: id, read: true })
+  })
+
+  it('has a reply that stays unread on the bell until the post is opened', async () => {
+    const [opened, other] = [await publish(ada, 'One', { people: [bo.did] }), await publish(ada, 'Two', { people: [bo.did] })]
+    for (const id of [opened, other]) await reply(bo, id, 'Thanks')
+    await ada.call('feed.mark-seen', { posts: [opened] })
+    expect(await counts()).toMatchObject({ bell: 2, replies: 2 })
+    await ada.call('feed.mark-seen', { posts: [opened], replies: true })
+    expect(await counts()).toMatchObject({ bell: 1, replies: 1 })
+    await ada.call('notifications.read', {})
+    expect(await counts()).toEqual(nothing)
+  })
 })
 
 it('counts a circle’s posts until that circle is marked as seen', async () => {

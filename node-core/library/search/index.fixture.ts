@@ -5,15 +5,15 @@ import { AesSealer } from '../../crypto/seal.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { SearchDocument } from '../../ports/documents.ts'
 import type { Transactor } from '../../ports/storage.ts'
+import { distance } from '../../text/search/distance.ts'
+import type { Clause, Query } from '../../text/search/query.ts'
+import { Tokenizer } from '../../text/search/tokenize.ts'
 import type { SearchFilter } from './matching/candidates.ts'
 import { fuzzyPenalty, inverseDocumentFrequency, lengthNorms, roleWeights, weight } from './matching/rank.ts'
 import type { Hit } from './matching/score.ts'
 import { deleteDocuments, insertSegment } from './projection.ts'
 import { codeLength, lengthCode } from './segments/columns.ts'
 import { prepareSegment } from './segments/prepare.ts'
-import { distance } from './text/distance.ts'
-import type { Clause, Query } from './text/query.ts'
-import { Tokenizer } from './text/tokenize.ts'
 
 /** Deterministic pseudo-random bytes. For tests only. */
 export function countingBytes(): RandomBytes {

@@ -1,9 +1,9 @@
 /** The two orders of results: by message, and with one entry for each conversation. */
 import { NEAREST_AFTER_EXACT } from '../../contract/api/library/search.ts'
+import { type Clause, isIdeograph, type Query } from '../../text/search/query.ts'
 import type { Position } from './cursor.ts'
 import { byRank } from './matching/score.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
-import { type Clause, isIdeograph, type Query } from './text/query.ts'
 
 export interface Asked {
   index: SearchIndex

@@ -2,11 +2,11 @@
 import { isOpen, type Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchFilter, MatchSource } from '../../ports/search-results.ts'
+import { matchesText } from '../../text/search/occurrences.ts'
+import type { Query } from '../../text/search/query.ts'
 import type { Asked } from './lists.ts'
 import type { Hit } from './matching/score.ts'
 import type { SearchOptions } from './matching/search.ts'
-import { matchesText } from './text/occurrences.ts'
-import type { Query } from './text/query.ts'
 
 /** Combines the scope, the request's filters and the query's `tag:` conditions. Undefined if every conversation passes. */
 export async function conversationFilter(

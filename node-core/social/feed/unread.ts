@@ -10,6 +10,7 @@ import type { Handlers } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
+import type { Notice } from '../notifications/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { isClosed, isExpired, isOfProject } from './rules.ts'
 import { lists } from './timeline.ts'
@@ -27,6 +28,12 @@ const circleMarks = defineCollection({
 })
 /** Circles without a mark count from the time under this key, so that posts which were read before an upgrade stay read. */
 const FIRST_MARK = 'circles'
+
+const isOfReply = ({ kind, key }: Notice): boolean =>
+  kind === 'guest-reply' || ((kind === 'reply' || kind === 'mention') && key !== undefined)
+/** A circle's posts share a notification, which goes once all are seen. */
+const isOfPost = (notice: Notice): boolean =>
+  notice.kind === 'share' ? !notice.circle : (notice.kind === 'mention' || notice.kind === 'quote') && !isOfReply(notice)
 
 /** Ids of posts, newest first. `replied` has one for each reply that the user was notified of. */
 export async function newsSince(
@@ -69,7 +76,7 @@ export function createUnread(
     time: (time) => time,
     limits: () => ({ items: 2, bytes: Infinity }),
   })
-  /** By post: when it was seen outside its circle. A circle's mark takes over once none of its posts is left unseen. */
+  /** By post: when it was seen by itself. A circle's mark takes over once none of its posts is left unseen. */
   const seenPosts = createCache<number>(context, {
     name: 'feed.posts-seen',
     source: 'none',
@@ -109,7 +116,22 @@ export function createUnread(
     })
   }
 
-  async function markPosts(account: Did, ids: readonly string[]): Promise<void> {
+  /** The posts that have arrived since the user last looked at the feed, and were not seen elsewhere. */
+  async function unseenAmong(account: Did, arrived: readonly string[]): Promise<string[]> {
+    const times = arrived.length > 0 ? await seenPosts.getMany(account, arrived) : []
+    return arrived.filter((_, n) => times[n] === undefined)
+  }
+
+  async function markPosts(account: Did, ids: readonly string[], withReplies: boolean): Promise<void> {
+    await notifications.markSeen(
+      account,
+      (notice) => ids.includes(notice.subject ?? '') && (isOfPost(notice) || (withReplies && isOfReply(notice))),
+    )
+    const since = (await seen.get(account, '')) ?? 0
+    for (const id of await unseenAmong(account, ids)) {
+      const entry = await timeline.findEntry(account, id)
+      if (entry && !entry.post.circle && (entry.arrived ?? 0) > since) await seenPosts.put(account, id, context.clock.now())
+    }
     const unseen = async () => (await circlePosts(account)).filter(({ isSeen }) => !isSeen)
     const shown = (await unseen()).filter(({ post }) => ids.includes(post.id))
     if (shown.length === 0) return
@@ -121,6 +143,7 @@ export function createUnread(
   async function markFeed(account: Did): Promise<void> {
     if ((await seen.get(account, FIRST_MARK)) === undefined) await seen.put(account, FIRST_MARK, await firstMark(account))
     await seen.put(account, '', context.clock.now())
+    await notifications.markSeen(account, (notice) => notice.kind === 'share' && isOfPost(notice))
   }
 
   return {
@@ -141,16 +164,20 @@ export function createUnread(
         ({ circle }) => circle,
       )
       const oldest = [...byCircle.values()].flatMap((posts) => posts.slice(-1)).filter(({ isAtLimit }) => !isAtLimit)
+      const unreadNotices = replied.length > 0 ? await notifications.unreadSince(call.account, since) : []
+      const replies = unreadNotices.filter((notice) => isOfReply(notice) && replied.includes(notice.subject ?? '')).length
       return {
-        posts: arrived.filter((id) => !inCircles.some(({ post, isSeen }) => isSeen && post.id === id)).length,
-        ...(replied.length > 0 && { replies: replied.length }),
+        posts: (await unseenAmong(call.account, arrived)).filter(
+          (id) => !inCircles.some(({ post, isSeen }) => isSeen && post.id === id),
+        ).length,
+        ...(replies > 0 && { replies }),
         ...(byCircle.size > 0 && { circles: Object.fromEntries([...byCircle].map(([circle, { length }]) => [circle, length])) }),
         ...(oldest.length > 0 && { oldest: Object.fromEntries(oldest.map(({ circle, post }) => [circle, post.id])) }),
         since,
       }
     },
-    async 'feed.mark-seen'({ circle, posts }, { account }) {
-      if (posts) await markPosts(account, posts)
+    async 'feed.mark-seen'({ circle, posts, replies = false }, { account }) {
+      if (posts) await markPosts(account, posts, replies)
       if (circle) await markCircle(account, circle)
       if (!posts && !circle) await markFeed(account)
       return {}

@@ -22,6 +22,11 @@ const COALESCE_MS = 250
 /** Each event makes the page load its lists again, which is wasted while hundreds of messages are still to come. */
 const BACKLOG_COALESCE_MS = 2000
 
+const SEEN = 'seen'
+const ELSEWHERE = 'counted elsewhere'
+/** The feed and the list of chats count these themselves. */
+const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
+
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
@@ -41,7 +46,8 @@ export function createNotifications(
     time: ({ time }) => time,
     groups: (notice) => {
       const circle = circleOfPost(notice)
-      return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : []].flat()
+      const state = notice.isSeen ? SEEN : isCountedElsewhere(notice) ? ELSEWHERE : []
+      return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : [], state].flat()
     },
     limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
   })
@@ -59,12 +65,24 @@ export function createNotifications(
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
   /** A notice follows the post that it is about. */
-  async function unread({ account, scope }: ScopedCall): Promise<number> {
-    const [after, closed] = await Promise.all([readUntil(account), closedPosts(scope)])
+  async function counts(account: Did, closed: ReadonlySet<string>): Promise<{ unread: number; elsewhere: number }> {
+    const after = await readUntil(account)
     const count = await stored.count(account, { after })
-    if (count === 0 || closed.size === 0) return count
-    const { items } = await stored.list(account, { limit: count })
-    return items.filter((notice) => withoutPosts(notice, closed)).length
+    if (count === 0) return { unread: 0, elsewhere: 0 }
+    if (closed.size === 0) {
+      const [seen = 0, elsewhere = 0] = await Promise.all(
+        [SEEN, ELSEWHERE].map((group) => stored.count(account, { group, after })),
+      )
+      return { unread: Math.max(0, count - seen), elsewhere }
+    }
+    const open = (await stored.list(account, { limit: count })).items.filter((one) => !one.isSeen && withoutPosts(one, closed))
+    return { unread: open.length, elsewhere: open.filter(isCountedElsewhere).length }
+  }
+  const unread = async ({ account, scope }: ScopedCall): Promise<number> =>
+    (await counts(account, await closedPosts(scope))).unread
+  async function unreadSince(account: Did, after: number): Promise<StoredNotice[]> {
+    const limit = await stored.count(account, { after: Math.max(after, await readUntil(account)) })
+    return limit === 0 ? [] : (await stored.list(account, { limit })).items.filter(({ isSeen }) => !isSeen)
   }
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
   async function unreadPosts(account: Did, circle: string): Promise<StoredNotice | undefined> {
@@ -113,7 +131,13 @@ export function createNotifications(
 
   return {
     ...levels,
-    unreadCount: async (account) => await stored.count(account, { after: await readUntil(account) }),
+    unreadCount: async (account) => (await counts(account, new Set())).unread,
+    unreadSince,
+    markSeen: (account, wasSeen) =>
+      exclusive(account, async () => {
+        for (const notice of (await unreadSince(account, 0)).filter(wasSeen))
+          await stored.put(account, idOf(notice), { ...notice, isSeen: true })
+      }),
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {
@@ -132,7 +156,8 @@ export function createNotifications(
         async function isUnread(): Promise<boolean> {
           if (!(await isWanted(account, notice))) return false
           if (circle) return (await unreadPosts(account, circle)) !== undefined
-          return (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
+          const current = await stored.get(account, idOf(notice))
+          return current?.time === time && !current.isSeen && time > (await readUntil(account))
         }
         for (const listener of listeners) listener(account, added, isUnread)
       }),
@@ -175,10 +200,10 @@ export function createNotifications(
             text,
             time,
             written: written && Math.min(written, time),
-            read: time <= until,
+            read: time <= until || notice.isSeen === true,
           }
         })
-        return { items: await Promise.all(views), next, unread: await unread(call) }
+        return { items: await Promise.all(views), next, ...(await counts(account, closed)) }
       },
       'notifications.read': ({ until = Infinity }, call) =>
         exclusive(call.account, async () => {

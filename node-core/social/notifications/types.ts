@@ -19,6 +19,8 @@ export interface Notice {
 }
 export interface StoredNotice extends Notice {
   time: number
+  /** The user has read what it is about, outside the list of notifications. */
+  isSeen?: true
   /** The circle's other posts that were unread when this one came. */
   earlier?: { subject: string; from: string }[]
 }
@@ -31,12 +33,16 @@ export interface Notifications {
   notify(account: Did, notice: Notice): Promise<void>
   /** The notices that arrived after `time`, newest first, among the latest 200. */
   since(account: Did, time: number): Promise<StoredNotice[]>
+  /** The unread ones that arrived after `time`, newest first. */
+  unreadSince(account: Did, time: number): Promise<StoredNotice[]>
   /** Deletes the notification that `notify` stored for the same notice. */
   retract(account: Did, notice: Notice): Promise<void>
   /** Deletes every notification about a subject, or from a person. A circle's post needs its `circle`. */
   retractAll(account: Did, subject: string, circle?: string): Promise<void>
   /** Deletes the unread notification of a circle's posts, once the user has seen them. */
   dismissPosts(account: Did, circle: string): Promise<void>
+  /** Marks the unread notifications as read whose subject the user has seen elsewhere. They stay in the list. */
+  markSeen(account: Did, wasSeen: (notice: Notice) => boolean): Promise<void>
   /** By the id of a circle or chat. The default is `all`. */
   levels(account: Did): Promise<ReadonlyMap<string, NotificationLevel>>
   setLevel(account: Did, group: string, level: NotificationLevel): Promise<void>

@@ -5,17 +5,19 @@ import { useProfile, useRead } from '../../queries/social.ts'
 import { useSession } from '../session/session-context.tsx'
 import css from './shell.module.css'
 
-/** The number of unread notifications, on the bell, in the tab's title and on an installed app's icon. */
+const shortened = (count: number): number | string => (count > 99 ? '99+' : count)
+
+/** The number of unread notifications, in the tab's title and on an installed app's icon. The bell leaves out what Feed and Messages count. */
 export default function UnreadBadge() {
   const enabled = Boolean(useProfile().data?.profile)
-  const known = useRead(notifications['notifications.list'], { limit: 1 }, { enabled }).data?.unread
+  const { unread: known, elsewhere = 0 } = useRead(notifications['notifications.list'], { limit: 1 }, { enabled }).data ?? {}
   const unread = known ?? 0
   const isBrowser = useSession() !== undefined
   // A push may have set the icon's count while the app was closed, so 0 is set too.
   useEffect(() => {
     if (isBrowser && known !== undefined) navigator.setAppBadge?.(known).catch(() => {})
   }, [isBrowser, known])
-  const count = unread > 99 ? '99+' : unread
+  const count = shortened(unread)
   useEffect(() => {
     if (!count) return
     const { title } = document
@@ -24,5 +26,5 @@ export default function UnreadBadge() {
       document.title = title
     }
   }, [count])
-  return count ? <b className={`${row.count} ${css.unread}`}>{count}</b> : null
+  return unread > elsewhere && <b className={`${row.count} ${css.unread}`}>{shortened(unread - elsewhere)}</b>
 }

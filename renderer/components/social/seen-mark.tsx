@@ -1,24 +1,27 @@
 import { useEffect, useRef } from 'react'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
+import { notifications } from '../../../node-core/contract/api/social/notifications.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useRead } from '../../queries/social.ts'
 
-/** Counts a circle's post as read once its card is in view. Without a card, the post is open, and counts at once. */
+/** Counts a post as read once its card is in view. Without a card, the post is open, and counts at once with its replies. */
 export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem; inCard?: boolean }) {
   const { call } = useClient()
   const anchor = useRef<HTMLSpanElement>(null)
-  const isOfOther = circle !== undefined && circle !== null && !own
-  const unread = useRead(feed['feed.unread'], {}, { enabled: isOfOther }).data?.circles
-  const mayBeUnread = isOfOther && Boolean(unread?.[circle.id])
+  const unread = useRead(feed['feed.unread'], {}, { enabled: !own }).data
+  const notices = useRead(notifications['notifications.list'], { limit: 1 }, { enabled: !inCard }).data
+  const mayBeUnread = !own && Boolean(circle ? unread?.circles?.[circle.id] : unread?.posts)
+  // A reply that arrives while the post is open changes this, and so is marked too.
+  const newestNotice = !inCard && notices?.unread ? notices.items[0]?.id : undefined
   useEffect(() => {
-    if (!mayBeUnread) return
+    if (!mayBeUnread && !newestNotice) return
     let isInView = !inCard
     let isMarked = false
     function mark(): void {
       if (!isInView || document.visibilityState === 'hidden' || isMarked) return
       isMarked = true
       // If this fails, the post only stays unread.
-      call(feed['feed.mark-seen'], { posts: [id] }).catch(() => undefined)
+      call(feed['feed.mark-seen'], { posts: [id], replies: !inCard }).catch(() => undefined)
     }
     // The margin leaves out a card that only peeks in at the bottom.
     const sight = new IntersectionObserver(
@@ -28,7 +31,7 @@ export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem
       },
       { rootMargin: '0px 0px -96px 0px' },
     )
-    const card = anchor.current?.closest('article')
+    const card = anchor.current?.closest('article, [data-post]')
     if (card) sight.observe(card)
     document.addEventListener('visibilitychange', mark)
     mark()
@@ -36,6 +39,6 @@ export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem
       document.removeEventListener('visibilitychange', mark)
       sight.disconnect()
     }
-  }, [mayBeUnread, inCard, id, call])
+  }, [mayBeUnread, newestNotice, inCard, id, call])
   return inCard && <span ref={anchor} hidden />
 }

@@ -6,8 +6,8 @@ import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { textOf } from '../../../node-core/contract/social/post.ts'
-import { findMatches, queryOf, snippetOf } from '../find.ts'
-import { type Hit, type SearchInput, scoreOf } from '../search.ts'
+import { findMatches, queryOf, scoreOf, snippetOf } from '../find.ts'
+import type { Hit, SearchInput } from '../search.ts'
 import type { Copies } from './copies.ts'
 import { relations } from './prefetch.ts'
 
@@ -25,7 +25,7 @@ export async function searchCopies({ get, rows }: Copies, input: SearchInput): P
       kind,
       role: null,
       time,
-      snippet: snippetOf(text, marks),
+      snippet: snippetOf(text, query),
       score: scoreOf(text, marks),
     })
   }

@@ -9,6 +9,7 @@ import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useText } from '../../app/language/language.tsx'
 import { LinkedCard } from '../../components/social/linked-card.tsx'
 import { PostExcerpt } from '../../components/social/post-excerpt.tsx'
+import { SeenMark } from '../../components/social/seen-mark.tsx'
 import css from './bubble.module.css'
 
 /** Following a link puts the card into the chat's address, so that Back returns to it. */
@@ -42,7 +43,8 @@ export function PostBubble({ post }: { post: FeedItem }) {
   return (
     <div className={css.message} data-own={own || undefined} data-first data-last>
       <div className={css.column}>
-        <div id={`message-${id}`} className={css.bubble} tabIndex={-1}>
+        <div id={`message-${id}`} className={css.bubble} tabIndex={-1} data-post>
+          <SeenMark post={post} inCard />
           <b className="visually-hidden">{own ? text('chat.you') : author.name}</b>
           <Frame id={id}>
             <PostExcerpt post={post} />

@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { type ReactNode, useCallback, useState } from 'react'
+import { lazy, type ReactNode, Suspense, useCallback, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -10,6 +10,8 @@ import { cachedSummary, useDelete, useSetFlags } from '../../queries/library/con
 import type { Entry } from './entries.ts'
 
 const menu = lazyComponent(() => import('./row-menu.tsx'))
+const RenameDialog = lazy(() => import('./rename-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
 /** Preloads the menu. */
 export const preloadMenu = menu.begin
 
@@ -29,7 +31,7 @@ export interface Actions {
   readonly element: ReactNode
 }
 
-/** Row actions. `gone` is called when an action may remove a row. */
+/** Row actions. `gone` is called when an action may remove or move a row. */
 export function useActions(parts: {
   open: ConversationId | undefined
   tell: (status: StatusMessage) => void
@@ -46,6 +48,8 @@ export function useActions(parts: {
   const [used, setUsed] = useState(false)
   const [asked, setAsked] = useState<Entry>()
   const [change, setChange] = useState<{ action: ProjectAction; conversations: ConversationId[] }>()
+  const [renamed, setRenamed] = useState<Entry>()
+  const [shared, setShared] = useState<ConversationId>()
   const stateOf = useCallback((entry: Entry) => cachedSummary(queries, entry.id) ?? entry.summary, [queries])
 
   const star = useCallback(
@@ -53,8 +57,9 @@ export function useActions(parts: {
       const starred = !stateOf(entry)?.starred
       mark({ id: entry.id, starred })
       tell({ words: text(starred ? 'library.told.starred' : 'library.told.unstarred') })
+      gone()
     },
-    [mark, stateOf, tell, text],
+    [mark, stateOf, tell, text, gone],
   )
   const archive = useCallback(
     (entry: Entry) => {
@@ -106,9 +111,21 @@ export function useActions(parts: {
           isPrivate={now?.private ?? false}
           ask={(action) => over && setChange({ action, conversations: [over.entry.id] })}
           act={(key) => over && press(key, over.entry)}
+          rename={() => setRenamed(over?.entry)}
+          share={() => setShared(over?.entry.id)}
           close={() => setOver(undefined)}
         />
       )}
+      <Suspense>
+        {renamed && (
+          <RenameDialog
+            id={renamed.id}
+            title={stateOf(renamed)?.title ?? renamed.title ?? ''}
+            close={() => setRenamed(undefined)}
+          />
+        )}
+        {shared && <ShareDialog initial={{ items: [shared] }} share={undefined} close={() => setShared(undefined)} />}
+      </Suspense>
       {change && <ProjectDialog {...change} close={() => setChange(undefined)} />}
       {asked && (
         <ConfirmDeletion

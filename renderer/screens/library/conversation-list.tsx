@@ -37,6 +37,7 @@ interface ListProps {
   readonly press: (key: string, entry: Entry) => boolean
   readonly selection: ReadonlySet<ConversationId> | undefined
   readonly onSelect: (id: ConversationId, on: boolean) => void
+  readonly onRange: ((id: ConversationId) => void) | undefined
   readonly onTag: ((tag: string) => void) | undefined
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
   /** Called on moving up from the first row. */
@@ -191,7 +192,7 @@ export function ConversationList(props: ListProps) {
               key={row.item.id}
               entry={row.item}
               now={now}
-              grouped={grouped}
+              grouped={grouped && !row.item.isPinned}
               large={isPage}
               open={row.item.id === open}
               active={row.item.id === current}
@@ -199,6 +200,7 @@ export function ConversationList(props: ListProps) {
               onMenu={props.onMenu}
               selected={props.selection?.has(row.item.id)}
               onSelect={props.onSelect}
+              onRange={props.onRange}
               onTag={props.onTag}
             />
           )

@@ -2,7 +2,7 @@
 
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
-import type { Summary } from '../../queries/library/conversations.ts'
+import type { Order, Summary } from '../../queries/library/conversations.ts'
 import { timeIn } from '../../queries/library/listing.ts'
 import type { Hit } from '../../queries/library/search.ts'
 import { addressOf, type HitGroup } from '../search/hit-groups.ts'
@@ -31,6 +31,21 @@ export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry =
   marks: [],
   summary,
 })
+
+/**
+ * Puts the starred conversations first. They have a list of their own, because an old one is not on the loaded pages of `all`.
+ * `all` shows a new star before that list does.
+ */
+export function withStarredFirst(
+  all: readonly Summary[],
+  starred: readonly Summary[],
+  hasMoreStarred: boolean,
+  order: Order,
+): Summary[] {
+  const first = new Map([...starred, ...all].filter((one) => one.starred).map((one) => [one.id, one]))
+  const sorted = [...first.values()].sort((a, b) => (timeIn(b, order) ?? 0) - (timeIn(a, order) ?? 0))
+  return hasMoreStarred ? sorted : [...sorted, ...all.filter(({ id }) => !first.has(id))]
+}
 
 /** Converts a title hit. Returns undefined for other hits. */
 export function entryOfHit({ conversation, snippet, time, kind }: Hit): Entry | undefined {

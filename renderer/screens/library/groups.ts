@@ -2,11 +2,13 @@
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 
 /** A date group. `month` is the timestamp of its first day. */
-export type Span = { of: 'today' | 'yesterday' | 'week' | 'unknown' } | { of: 'month'; month: number }
+export type Span = { of: 'starred' | 'today' | 'yesterday' | 'week' | 'unknown' } | { of: 'month'; month: number }
 
 export interface Dated {
   readonly id: ConversationId
   readonly time: number | null
+  /** It stands above the dates, with the other starred ones. */
+  readonly isPinned?: boolean
 }
 export type Row<Item extends Dated> = { kind: 'heading'; span: Span } | { kind: 'item'; item: Item; at: number }
 
@@ -16,7 +18,7 @@ export function rowsOf<Item extends Dated>(items: readonly Item[], now: number, 
   const rows: Row<Item>[] = []
   let before: Span | undefined
   for (const [at, item] of items.entries()) {
-    const span = spanOf(item.time)
+    const span: Span = item.isPinned ? { of: 'starred' } : spanOf(item.time)
     if (!before || !sameSpan(before, span)) rows.push({ kind: 'heading', span })
     before = span
     rows.push({ kind: 'item', item, at })

@@ -18,6 +18,7 @@ import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
 import { useList } from './list.tsx'
 import { LibraryHead, OriginLink } from './list-head.tsx'
+import { useListSelection } from './use-list-selection.ts'
 
 const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
 const screenful = 40
@@ -94,14 +95,9 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
     handle.current?.enter()
   }, [entries, actions.isAsking])
 
-  // Undefined outside selection mode. Bulk actions skip rows that the filters hide.
-  const [selection, setSelection] = useState<ReadonlySet<ConversationId>>()
+  // Bulk actions skip rows that the filters hide.
+  const { selection, setSelection, select, selectRange } = useListSelection(entries, open)
   if (origin && selection) setSelection(undefined)
-  const select = useCallback(
-    (id: ConversationId, on: boolean) =>
-      setSelection((ids) => ids && new Set(on ? [...ids, id] : [...ids].filter((other) => other !== id))),
-    [],
-  )
   const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag: [tag] } }), [change, filters])
 
   // Pages are loaded to the end for “Select all”, and until the list can scroll when folding has shortened it.
@@ -114,7 +110,7 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
       setSelection(new Set(entries.map(({ id }) => id)))
       setSelectingAll(false)
     }
-  }, [entries, error, minor.count, hasMore, isLoading, isSelectingAll, loadMore, selection])
+  }, [entries, error, minor.count, hasMore, isLoading, isSelectingAll, loadMore, selection, setSelection])
   return (
     <section
       className={css.pane}
@@ -162,6 +158,7 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
           leave={toField}
           selection={selection}
           onSelect={select}
+          onRange={origin ? undefined : selectRange}
           onTag={origin ? undefined : showTag}
         />
       )}

@@ -8,10 +8,11 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { useConversations } from '../../queries/library/conversations.ts'
 import { hitsPerPage, useHits } from '../../queries/library/search.ts'
 import { groupHits } from '../search/hit-groups.ts'
-import { type Entry, entryOf, entryOfGroup, entryOfHit, isFolded } from './entries.ts'
+import { type Entry, entryOf, entryOfGroup, entryOfHit, isFolded, withStarredFirst } from './entries.ts'
 import { useLibraryState } from './library-state.ts'
 import { type Origin, useListOrigin } from './list-origin.ts'
 
+const none = [] as const
 const minute = 60_000
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -60,11 +61,20 @@ export function ListProvider({ open, children }: { open: ConversationId | undefi
   const order = isProject ? 'updated' : chosenOrder
   const archived = isProject ? 'both' : filters.archived
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
+  const pinsStarred = !isProject && !filters.starred
+  // Where nothing is pinned, this is the same query as the list's.
+  const starred = useConversations(pinsStarred ? { ...input, starred: true } : input, order, () => handle.current?.visible() ?? 0)
+  const hasMoreStarred = pinsStarred && starred.more
   const asked = isSearch ? origin.input : { q: isProject ? '' : title, kind: ['title' as const], ...input }
   const hits = useHits(asked, hitsPerPage)
   const isFound = asked.q !== ''
   // While a list loads, the one before it is shown only if both are of the library.
-  const items = isProject && list.stale ? undefined : list.items
+  const dated = isProject && list.stale ? undefined : list.items
+  const first = starred.items ?? (starred.error ? none : undefined)
+  const items = useMemo(
+    () => (pinsStarred ? dated && first && withStarredFirst(dated, first, hasMoreStarred, order) : dated),
+    [pinsStarred, dated, first, hasMoreStarred, order],
+  )
   const pages = isSearch && hits.isPlaceholderData ? undefined : hits.data?.pages
 
   const [showsMinor, setShowsMinor] = useState(false)
@@ -78,10 +88,13 @@ export function ListProvider({ open, children }: { open: ConversationId | undefi
     const found = pages?.flatMap((page) => page.items)
     if (isSearch) return found && groupHits(found).flatMap((group) => entryOfGroup(group) ?? [])
     if (isFound) return found?.flatMap((hit) => entryOfHit(hit) ?? [])
-    return listed?.filter((one) => showsMinor || one === openMinor || !isFolded(one)).map((one) => entryOf(one, order))
-  }, [isSearch, isFound, pages, listed, order, showsMinor, openMinor])
+    return listed
+      ?.filter((one) => showsMinor || one === openMinor || !isFolded(one))
+      .map((one) => ({ ...entryOf(one, order), isPinned: pinsStarred && one.starred }))
+  }, [pinsStarred, isSearch, isFound, pages, listed, order, showsMinor, openMinor])
 
-  const { loadMore: loadList } = list
+  const paged = hasMoreStarred ? starred : list
+  const { loadMore: loadList } = paged
   const { fetchNextPage, hasNextPage } = hits
   const loadMore = useCallback(async () => {
     if (!isFound) return await loadList()
@@ -89,7 +102,12 @@ export function ListProvider({ open, children }: { open: ConversationId | undefi
   }, [isFound, loadList, hasNextPage, fetchNextPage])
   const state = isFound
     ? { hasMore: hasNextPage, isLoading: hits.isFetching, isLoadingMore: hits.isFetchingNextPage, error: hits.error }
-    : { hasMore: list.more, isLoading: list.loadingMore || list.stale, isLoadingMore: list.loadingMore, error: list.error }
+    : {
+        hasMore: paged.more,
+        isLoading: paged.loadingMore || list.stale || starred.stale,
+        isLoadingMore: paged.loadingMore,
+        error: paged.error,
+      }
   return (
     <Provider
       value={{
@@ -99,7 +117,7 @@ export function ListProvider({ open, children }: { open: ConversationId | undefi
         entries,
         isFound,
         minor: { count: minor.length, isShown: showsMinor, toggle: () => setShowsMinor(!showsMinor) },
-        again: isFound ? () => void hits.refetch() : list.again,
+        again: isFound ? () => void hits.refetch() : paged.again,
         loadMore,
         handle,
       }}

@@ -1,5 +1,5 @@
 import { MenuProvider } from '@ariakit/react'
-import { Archive, ArchiveRestore, FolderInput, Lock, LockOpen, Star, StarOff, Trash2 } from 'lucide-react'
+import { Archive, ArchiveRestore, FolderInput, Lock, LockOpen, Pencil, Share2, Star, StarOff, Trash2 } from 'lucide-react'
 import { useText } from '../../app/language/language.tsx'
 import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
 import type { ProjectAction } from '../../components/projects/project-dialog.tsx'
@@ -14,11 +14,13 @@ interface RowMenuProps {
   readonly ask: (action: ProjectAction) => void
   /** Runs the action with this shortcut key. */
   readonly act: (key: 's' | 'e' | 'Delete') => void
+  readonly rename: () => void
+  readonly share: () => void
   readonly close: () => void
 }
 
 /** A row's action menu. */
-export default function RowMenu({ at, starred, archived, isPrivate, ask, act, close }: RowMenuProps) {
+export default function RowMenu({ at, starred, archived, isPrivate, ask, act, rename, share, close }: RowMenuProps) {
   const text = useText()
   const hasProjects = useProjectsApply()
   return (
@@ -31,6 +33,8 @@ export default function RowMenu({ at, starred, archived, isPrivate, ask, act, cl
           at
             ? [
                 [
+                  ...(isPrivate ? [] : [{ name: text('social.share'), icon: Share2, act: share }]),
+                  { name: text('reader.rename'), icon: Pencil, act: rename },
                   {
                     name: text(starred ? 'library.unstar' : 'library.star'),
                     icon: starred ? StarOff : Star,

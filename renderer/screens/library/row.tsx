@@ -32,6 +32,8 @@ export interface RowProps {
   /** Undefined outside selection mode. */
   readonly selected: boolean | undefined
   readonly onSelect: (id: ConversationId, on: boolean) => void
+  /** Selects the rows up to this one. Undefined in a list without selection. */
+  readonly onRange: ((id: ConversationId) => void) | undefined
   readonly onTag: ((tag: string) => void) | undefined
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
 }
@@ -56,7 +58,7 @@ function fromFirstMark(snippet: Snippet): Snippet {
 
 const FirstWords = ({ id }: { id: ConversationId }) => useTitle(id, null)
 
-function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu, selected, onSelect, onTag }: RowProps) {
+function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu, selected, onSelect, onRange, onTag }: RowProps) {
   const text = useText()
   const intl = useIntl()
   const { title, summary } = entry
@@ -97,7 +99,15 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
         onKeyDown={(event) => {
           if (!selecting || event.key !== ' ') return
           event.preventDefault()
-          onSelect(entry.id, !selected)
+          if (event.shiftKey && onRange) onRange(entry.id)
+          else onSelect(entry.id, !selected)
+        }}
+        // The link passes no click with Shift to `onClick`.
+        onClickCapture={(event) => {
+          if (!event.shiftKey || !onRange) return
+          event.preventDefault()
+          getSelection()?.removeAllRanges()
+          onRange(entry.id)
         }}
         onClick={(event) => {
           const tag = (event.target as Element).getAttribute('data-tag')

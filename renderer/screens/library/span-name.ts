@@ -8,6 +8,7 @@ export function useSpanName(now: number): (span: Span) => string {
   const intl = useIntl()
   const year = new Date(now).getFullYear()
   return (span) => {
+    if (span.of === 'starred') return text('library.is-starred')
     if (span.of !== 'month') return text(`library.span.${span.of}`)
     const date = new Date(span.month)
     return intl.formatDate(date, date.getFullYear() === year ? { month: 'long' } : { month: 'long', year: 'numeric' })

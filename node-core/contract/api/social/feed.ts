@@ -256,8 +256,8 @@ export const feed = defineMethods({
   'feed.unread': {
     ...read,
     http: 'GET /api/v1/feed/unread',
-    shows: ['timeline', 'seen'],
-    summary: 'Counts the posts, among the newest 100, and the replies that arrived after `feed.mark-seen`.',
+    shows: ['timeline', 'seen', 'notifications'],
+    summary: 'Counts the unread posts, among the newest 100, and the unread replies that arrived after `feed.mark-seen`.',
     reads: 'library',
     input: z.strictObject({}),
     output: z.object({
@@ -288,7 +288,8 @@ export const feed = defineMethods({
         .min(1)
         .max(100)
         .optional()
-        .describe('Only these posts of circles were seen, and not the whole feed.'),
+        .describe('Only these posts were seen, and not the whole feed. Their notifications count as read.'),
+      replies: z.boolean().optional().describe('The replies to `posts` were seen too.'),
     }),
     output: nothing,
     errors: ['not-found'],

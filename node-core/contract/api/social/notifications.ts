@@ -44,7 +44,12 @@ export const notifications = defineMethods({
     capability: 'read',
     reads: 'library',
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
-    output: pageOf(notification).extend({ unread: count }),
+    output: pageOf(notification).extend({
+      unread: count,
+      elsewhere: count
+        .optional()
+        .describe('Those of `unread` about new posts and messages, which the feed and the chats count too.'),
+    }),
     errors: [],
   },
   'notifications.read': {

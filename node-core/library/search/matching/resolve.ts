@@ -1,6 +1,7 @@
 /** Turns a query's clauses into the terms that the index has for them. */
+
+import type { Clause, Word } from '../../../text/search/query.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
-import type { Clause, Word } from '../text/query.ts'
 import { entriesWith, FEW_DOCUMENTS, type ResolvedClause } from './matches.ts'
 import type { SecretFilter } from './secrets.ts'
 import { fuzzyTerms } from './typos.ts'

@@ -5,12 +5,12 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { Clause, Query } from '../../../text/search/query.ts'
 import { documentsIn, raritiesIn } from '../related/reads.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
 import { seek } from '../segments/postings.ts'
 import { type IndexDeps, SegmentSet } from '../segments/segment-set.ts'
 import type { Language } from '../text/languages.ts'
-import type { Clause, Query } from '../text/query.ts'
 import { withStemForms } from '../text/stem-forms.ts'
 import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
 import { type Ranking, type Scored, scoreConversations, weighMessages } from './conversations.ts'

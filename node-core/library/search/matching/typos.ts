@@ -1,8 +1,9 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Fuzzy matching: finds indexed terms with the same first letter as a word and within one or two edits of it. */
+
+import { Distances, distance } from '../../../text/search/distance.ts'
 import { blockFor, DictionaryCursor } from '../segments/dictionary.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
-import { Distances, distance } from '../text/distance.ts'
 
 /** Maximum variants per word, chosen by distance and then frequency. */
 const maxFuzzyTerms = 24

@@ -1,9 +1,10 @@
 /** Ranks posts and replies as conversations are ranked, on the search thread. The caller holds their texts. */
+
+import { type Clause, parseQuery } from '../../../text/search/query.ts'
 import { type List, listConversations } from '../lists.ts'
 import type { SearchIndex, SearchOptions } from '../matching/search.ts'
 import type { ReadTexts } from '../matching/secrets.ts'
 import { languageOf } from '../text/languages.ts'
-import { type Clause, parseQuery } from '../text/query.ts'
 import { questionOf, withSequence } from '../text/question.ts'
 
 export interface PostQuery extends Pick<SearchOptions, 'limit' | 'order' | 'roles'> {

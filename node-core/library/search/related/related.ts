@@ -7,9 +7,9 @@ import type { ConversationId } from '../../../contract/ids.ts'
 import { isOpen, type Visible } from '../../../contract/scope.ts'
 import { documentRoles } from '../../../ports/documents.ts'
 import type { MatchedDocument } from '../../../ports/search-results.ts'
+import type { Clause } from '../../../text/search/query.ts'
 import type { FindDeps } from '../find.ts'
 import { cosineOf } from '../meaning/closeness.ts'
-import type { Clause } from '../text/query.ts'
 import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
 
 export interface RelatedInput extends Pick<Visible, 'open'> {

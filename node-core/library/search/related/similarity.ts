@@ -1,7 +1,8 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Compares two texts by their most telling words: those that a text repeats and the library seldom has. */
+
+import { Tokenizer } from '../../../text/search/tokenize.ts'
 import { commonLanguage, isStopWord, type Language, languageOf, languageOfTerm } from '../text/languages.ts'
-import { Tokenizer } from '../text/tokenize.ts'
 
 export interface Profile {
   /** By stem, the most telling first. The squares of the weights add up to 1. */

@@ -4,7 +4,7 @@
  * [bytes of postings][bytes of positions]`; the first of a block shares nothing.
  */
 
-import { termBytes } from '../text/tokenize.ts'
+import { termBytes } from '../../../text/search/tokenize.ts'
 import { compareBytes } from './bytes.ts'
 import type { DictionaryBlock } from './format.ts'
 

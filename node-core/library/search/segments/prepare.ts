@@ -2,8 +2,8 @@
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
+import { Tokenizer } from '../../../text/search/tokenize.ts'
 import { hexOf } from '../../../util/bytes.ts'
-import { Tokenizer } from '../text/tokenize.ts'
 import { blockAad, blockNumber, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
 

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Builds a segment in memory: collects tokens, then inverts them into postings with one counting sort. */
 import type { SearchDocument } from '../../../ports/documents.ts'
-import type { Tokenizer } from '../text/tokenize.ts'
+import type { Tokenizer } from '../../../text/search/tokenize.ts'
 import { lengthCode } from './columns.ts'
 import type { EmitBlock } from './format.ts'
 import { SegmentBuffers } from './segment-buffers.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { termHash } from '../text/tokenize.ts'
+import { termHash } from '../../../text/search/tokenize.ts'
 import { TermTable } from './terms.ts'
 
 const anyTerm = fc.oneof(

@@ -8,7 +8,7 @@ import { stemmer as italian } from '@orama/stemmers/italian'
 import { stemmer as portuguese } from '@orama/stemmers/portuguese'
 import { stemmer as russian } from '@orama/stemmers/russian'
 import { stemmer as spanish } from '@orama/stemmers/spanish'
-import type { Query } from './query.ts'
+import type { Query } from '../../../text/search/query.ts'
 
 export interface Language {
   /** Matches a word that the stemmer can handle. */

@@ -1,7 +1,16 @@
 /** Reads a query as a question, for when no document has all its words. */
+
+import {
+  allowedTypos,
+  type Clause,
+  isIdeograph,
+  MAX_CLAUSES,
+  type Phrase,
+  type Query,
+  sequenceOf,
+} from '../../../text/search/query.ts'
+import { formsOf } from '../../../text/search/spellings.ts'
 import { isStopWord, type Language } from './languages.ts'
-import { allowedTypos, type Clause, isIdeograph, MAX_CLAUSES, type Phrase, type Query, sequenceOf } from './query.ts'
-import { formsOf } from './spellings.ts'
 
 /** The query without its stop words. Quoted words and `OR` groups stay whole. Undefined if there is no word to give up. */
 export function questionOf(query: Query, language: Language): Query | undefined {

@@ -2,8 +2,9 @@
  * Stems at query time: finds the indexed words that share a query word's stem. An index holds words as written, so phrases
  * stay exact, and a change of stemmer needs no rebuild.
  */
+
+import type { Clause, Query } from '../../../text/search/query.ts'
 import { type Language, languageOfTerm } from './languages.ts'
-import type { Clause, Query } from './query.ts'
 
 /** The indexed words that begin with `start`. Those of more than `longest` bytes may be left out. */
 export type Vocabulary = (start: string, longest: number) => Iterable<string> | Promise<Iterable<string>>

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Tells which words of a text are left after its credentials were removed. */
-import { Tokenizer } from './tokenize.ts'
+import { Tokenizer } from '../../../text/search/tokenize.ts'
 
 /** What stands in place of a credential. */
 export const REMOVED = '[redacted secret]'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { arbitraries } from '../index.fixture.ts'
+import { arbitraries } from '../../library/search/index.fixture.ts'
 import { parseQuery } from './query.ts'
 import { snippet } from './snippet.ts'
 
