@@ -7,7 +7,7 @@ import { deviceHandlers } from '../account/devices/handlers.ts'
 import { introduction } from '../account/devices/introduction.ts'
 import { type PairingDeps, pairingHandlers } from '../account/devices/pairing-handlers.ts'
 import { createPairings } from '../account/devices/pairings.ts'
-import { rootKeyOf } from '../account/identity/accounts.ts'
+import { findAccount, rootKeyOf } from '../account/identity/accounts.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../account/sessions/index.ts'
 import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { OpenAccount } from '../base/accounts.ts'
@@ -171,7 +171,14 @@ export async function createDevices(
     pairings,
     /** Creates the `pairings.*` handlers. Their link for computers needs the mail route, which is created later. */
     pairingHandlers: (computerLink: PairingDeps['computerLink']) =>
-      pairingHandlers({ instance, reached, pairings, computerLink, authorize: createGrants(grantDeps).authorize }),
+      pairingHandlers({
+        instance,
+        reached,
+        pairings,
+        computerLink,
+        recoveryOf: async (did) => (await findAccount(store.reader, did))?.recovery,
+        authorize: createGrants(grantDeps).authorize,
+      }),
     recordOf: records.recordOf,
     handlers,
     async prepareAccount(account: OpenAccount): Promise<void> {

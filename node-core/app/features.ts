@@ -222,7 +222,7 @@ export const features = socialFeatures
       }),
   })
   .add('servers', {
-    hosted: ['servers.list', 'servers.authorize', 'servers.add-person', 'servers.set-address'],
+    hosted: ['servers.list', 'servers.authorize', 'servers.add-person', 'servers.set-address', 'servers.back-up'],
     create: async (context, { store, sync, devices, pairing, peer, proxies, dispatch }) =>
       (await import('./home-server/managing.ts')).createManaging(context, {
         account: store.first.did,

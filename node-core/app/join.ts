@@ -15,7 +15,7 @@ import { timesOf } from '../account/sync/clocks.ts'
 import { createBackfiller } from '../account/sync/fill.ts'
 import { type PairingTarget, reachDirectly } from '../account/sync/nodes/handlers.ts'
 import { dropNode, type KnownNode, parseNodeAddress, putNode, readNodes } from '../account/sync/nodes/known-nodes.ts'
-import { awaitConfirmation, claimPairing } from '../account/sync/nodes/pairing.ts'
+import { awaitConfirmation, type Claimed, claimPairing, fetchBackupKey } from '../account/sync/nodes/pairing.ts'
 import { syncOnce, unknownPeer } from '../account/sync/outbound.ts'
 import { syncPeer } from '../account/sync/peer.ts'
 import { peerTokens } from '../account/sync/peer-session.ts'
@@ -43,6 +43,7 @@ import type { Migration, Reader } from '../ports/storage.ts'
 import { joinPeers } from './network/join-peers.ts'
 import { connectLike, copyFiles } from './pairing/first-copy.ts'
 import { reachByMail } from './pairing/target.ts'
+import type { Approval } from './restore/restore-server.ts'
 import { openBlobs, readWholeBlob } from './storage/files.ts'
 import { createWriter } from './workers/writer-core.ts'
 
@@ -56,6 +57,8 @@ export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'rand
   mail?: { network: MailNetwork; settingsIn: string; silences?: readonly number[] }
   /** The directory holds nothing but copies, so a complete one in it is the result. */
   isStaging?: boolean
+  /** The folder from which a home server first restores itself. The directory must hold no store. */
+  backups?: { folder: string; onRestoring(): void }
   /** The last chance to fail, before the other node counts this one as paired. */
   beforeFinishing?(): Promise<void>
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
@@ -104,7 +107,15 @@ export async function joinStore(
     await keychain.set(entry, kept)
     return kept
   }
-  const attempt = () => attemptJoin(directory, request, parts, seed, signal)
+  async function attempt(): Promise<JoinedAccount | undefined> {
+    if (!parts.backups) return await attemptJoin(directory, request, parts, seed, signal)
+    const approval = await approveRestore(request, parts, seed, signal)
+    parts.backups.onRestoring()
+    const { restoreServer } = await import('./restore/restore-server.ts')
+    await restoreServer({ backups: parts.backups.folder, dataDirectory: directory }, approval, parts, signal)
+    // The pairing is confirmed by now.
+    return await attemptJoin(directory, request, { ...parts, onFingerprint() {} }, seed, signal)
+  }
   const joined = await attempt().catch(async (error: unknown) => {
     // The unfinished copy belongs to another account, or its device was revoked meanwhile.
     if (!isVivimError(error, 'other-account', 'device-revoked')) throw error
@@ -120,6 +131,23 @@ export async function joinStore(
 function keysFrom(seed: Uint8Array): FreshKeys {
   let count = 0
   return freshKeys(() => new Uint8Array(createHmac('sha256', seed).update(`key ${count++}`).digest()))
+}
+
+async function approveRestore(
+  request: JoinRequest,
+  parts: JoinDeps,
+  seed: () => Promise<Uint8Array>,
+  signal: AbortSignal,
+): Promise<Approval> {
+  await using peers = joinPeers(request.url, parts.proxies)
+  await using target = await reach({ ...parts, peers }, request, seed, signal)
+  const keys = keysFrom(await seed())
+  const { claimed, grant, transport } = await getApproval(parts, target, keys, undefined, signal)
+  const [backupKey, successor] = await Promise.all([
+    fetchBackupKey(target.peer, claimed, { ...keys, random: parts.random }, signal),
+    fetchSuccessorCommitment(transport, signal),
+  ])
+  return { did: claimed.account, grant, successor, keys, backupKey }
 }
 
 async function attemptJoin(
@@ -167,7 +195,7 @@ async function attemptJoin(
 const withSealer = ({ keysOf }: JoinContext, { id }: OpenAccount) => ({ id, sealer: keysOf(id).sealer })
 
 async function reach(
-  { mail, clock, random, peers, agree }: JoinContext,
+  { mail, clock, random, peers, agree }: JoinDeps & { peers: Peers },
   request: JoinRequest,
   seed: () => Promise<Uint8Array>,
   signal: AbortSignal,
@@ -181,15 +209,15 @@ async function reach(
   return reached
 }
 
-/** Pairs with the other node, and creates the local account rows unless an earlier attempt did. */
-async function pair(
-  parts: JoinContext,
-  { peer, secret, address }: PairingTarget,
+/** Claims the pairing, and waits until the user has confirmed it. */
+async function getApproval(
+  parts: JoinDeps,
+  { peer, secret }: PairingTarget,
   keys: FreshKeys,
   unfinished: OpenAccount | undefined,
   signal: AbortSignal,
-): Promise<{ account: OpenAccount; transport: LivePeerTransport }> {
-  const { clock, random, device } = parts
+): Promise<{ claimed: Claimed; grant: Uint8Array; transport: LivePeerTransport }> {
+  const { clock, device } = parts
   const claimed = await claimPairing(peer, secret, { ...keys, ...device }, signal)
   const { account: did, instance } = claimed
   if (unfinished && (unfinished.did !== did || unfinished.device !== keys.device)) throw new VivimError('other-account')
@@ -197,7 +225,20 @@ async function pair(
   const grant = await awaitConfirmation(peer, claimed, parts.wait, signal)
   parts.onApproved?.()
   const who = { account: did, device: keys.device, deviceKey: keys.deviceKey, instance }
-  const transport = peer.transport(peerTokens(peer, who, clock, signal))
+  return { claimed, grant, transport: peer.transport(peerTokens(peer, who, clock, signal)) }
+}
+
+/** Pairs with the other node, and creates the local account rows unless an earlier attempt did. */
+async function pair(
+  parts: JoinContext,
+  target: PairingTarget,
+  keys: FreshKeys,
+  unfinished: OpenAccount | undefined,
+  signal: AbortSignal,
+): Promise<{ account: OpenAccount; transport: LivePeerTransport }> {
+  const { clock, random } = parts
+  const { claimed, grant, transport } = await getApproval(parts, target, keys, unfinished, signal)
+  const { account: did, instance } = claimed
   async function create(): Promise<OpenAccount> {
     const [recovery, successor] = await Promise.all([
       fetchRecoveryKey(transport, signal),
@@ -206,7 +247,7 @@ async function pair(
     return await beginJoin(parts, { did, recovery, successor, grant }, keys)
   }
   const account = unfinished ?? (await create())
-  const node: KnownNode = { ...address(), id: toBase32(random(16)), instance, added: clock.now() }
+  const node: KnownNode = { ...target.address(), id: toBase32(random(16)), instance, added: clock.now() }
   const earlier = await readNodes(parts.reader, withSealer(parts, account))
   await parts.writer.write([...earlier.map(({ id }) => dropNode(account.id, id)), putNode(withSealer(parts, account), node)])
   return { account, transport }
@@ -247,7 +288,8 @@ async function download(
     // The other computer says “Paired” when it gets this event, and may then be closed. So no request may follow.
     const first = await readFirst(reader, outbound.account, account.device)
     const vectorClock = clockOf(await readLogSnapshot(reader, account.id))
-    const answer = await outbound.peer.exchange({ cursor: null, vectorClock, changes: first ? [first] : [] }, signal)
+    const request = { cursor: null, vectorClock, changes: first ? [first] : [], ...(await outbound.clocks.times()) }
+    const answer = await outbound.peer.exchange(request, signal)
     if (answer.rejected[0]) throw new VivimError(answer.rejected[0].code, 'The other computer rejected this one’s first event.')
     await outbound.accept(account.id, answer.events, 'none')
     await connectLike(parts.mail.settingsIn, details)

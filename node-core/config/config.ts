@@ -70,6 +70,11 @@ export const settings = z.strictObject({
   localTls: z.boolean().default(false).describe('Serve HTTPS on the local network with the node’s own CA (vivim tls setup).'),
   homeServer: serverAddress.optional().describe('Makes this node a home server, at this address in your network.'),
   homeServerBackups: z.string().min(1).optional().describe('The folder for backups that a new home server starts with.'),
+  homeServerFolder: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('The NAS’s name for the folder that holds a container’s data directory.'),
   join: z.string().min(1).max(2000).optional().describe('A pairing link that “vivim serve” uses once, before it starts.'),
   trustedProxies: z
     .array(z.string().refine(isAddressRange))
@@ -209,6 +214,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   localTls: 'true or false',
   homeServer: 'a private address or a .local name with a port, like 192.168.1.10:4747',
   homeServerBackups: 'the name of a folder',
+  homeServerFolder: 'the name of a folder',
   join: 'a pairing link',
   trustedProxies: 'addresses or ranges, like 10.0.0.1 or 10.0.0.0/8',
   metricsToken: 'a token of at least 16 characters',

@@ -54,6 +54,7 @@ export const composeFile = (address: string, link: string, image: string | null,
       VIVIM_DATA: /vivim/data
       VIVIM_HOME_SERVER: "${address}"
       VIVIM_HOME_SERVER_BACKUPS: /vivim/backups
+      VIVIM_HOME_SERVER_FOLDER: "${folder.path}"
       VIVIM_JOIN: "${link}"
       VIVIM_PASSPHRASE_FILE: ""
       XDG_CONFIG_HOME: /vivim/key
@@ -63,6 +64,9 @@ export const composeFile = (address: string, link: string, image: string | null,
     security_opt: ["no-new-privileges:true"]
     stop_grace_period: 1m
 `
+
+/** The detail of the `conflict` with which a request to a server of an earlier release fails. */
+export const UPDATE_SERVER = 'Update VIVIM on the home server first.'
 
 /** Only a node's first accounts get mailboxes, because the public relays are volunteers'. */
 export const MAX_MAIL_ACCOUNTS = 5

@@ -10,7 +10,7 @@ export type JoinStep = Exclude<Notice, 'foreign-host'>
 export const REFRESH_SECONDS = 2
 
 /** Steps in which nothing is wrong. A container's manager may restart it during any other. */
-const HEALTHY: readonly JoinStep[] = ['waiting', 'confirm', 'copying', 'joined']
+const HEALTHY: readonly JoinStep[] = ['waiting', 'confirm', 'copying', 'restoring', 'joined']
 
 /** Error: `cannot-listen`. */
 export async function listenForJoin(

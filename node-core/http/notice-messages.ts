@@ -19,7 +19,27 @@ const en = {
   'offline': ['The mail relays cannot be reached', 'Check this server’s internet connection and its clock. It keeps trying.'],
   'unwritable': [
     'A folder cannot be written',
-    'Make the user with this UID the owner of the folder that is mounted here, in your NAS’s file manager or with chown. The server then continues.',
+    'Make the user with this UID the owner of this folder, in your NAS’s file manager or with chown. The server then continues.',
+  ],
+  'backups': [
+    'This server has backups, but not its data',
+    'On your computer, open Settings → Devices, and choose “Restore the server”. Then start this server with the new Compose file or command. To start with an empty server instead, move the backups out of their folder.',
+  ],
+  'no-backups': [
+    'There are no backups to restore',
+    'Copy the server’s backup files into this folder. The server then continues.',
+  ],
+  'restoring': [
+    'Restoring from the backups',
+    'Keep VIVIM open on your computer. If this is interrupted, start the server again.',
+  ],
+  'damaged': [
+    'A backup cannot be restored',
+    'It is damaged, or needs an earlier file that is missing. The backups were not changed. Put your copy of them in their folder. Or, to restore an earlier backup, move this file and all later ones out of the folder. The server then continues.',
+  ],
+  'unopened': [
+    'These backups do not open',
+    'They are another account’s, or damaged. They were not changed. Put this server’s own backups in the folder. The server then continues.',
   ],
   'other-account': ['This server holds another account', 'Nothing was changed. Start it with an empty data volume or folder.'],
   'failed': ['This server could not join', 'Correct the following, and restart it:'],
@@ -59,7 +79,27 @@ export const noticeMessages: Record<Language, Record<Notice, readonly [title: st
     ],
     'unwritable': [
       'Ein Ordner ist nicht beschreibbar',
-      'Mache den Benutzer mit dieser UID zum Eigentümer des hier eingebundenen Ordners, im Dateimanager des NAS oder mit chown. Der Server macht dann weiter.',
+      'Mache den Benutzer mit dieser UID zum Eigentümer dieses Ordners, im Dateimanager des NAS oder mit chown. Der Server macht dann weiter.',
+    ],
+    'backups': [
+      'Dieser Server hat Sicherungen, aber nicht seine Daten',
+      'Öffne auf deinem Computer Einstellungen → Geräte und wähle „Server wiederherstellen“. Starte diesen Server dann mit der neuen Compose-Datei oder dem neuen Befehl. Soll er stattdessen leer beginnen, verschiebe die Sicherungen aus ihrem Ordner.',
+    ],
+    'no-backups': [
+      'Es gibt keine Sicherungen zum Wiederherstellen',
+      'Kopiere die Sicherungsdateien des Servers in diesen Ordner. Der Server macht dann weiter.',
+    ],
+    'restoring': [
+      'Wiederherstellung aus den Sicherungen',
+      'Lass VIVIM auf deinem Computer geöffnet. Starte den Server nach einer Unterbrechung einfach wieder.',
+    ],
+    'damaged': [
+      'Eine Sicherung lässt sich nicht wiederherstellen',
+      'Sie ist beschädigt oder braucht eine frühere Datei, die fehlt. Die Sicherungen wurden nicht geändert. Lege deine Kopie davon in ihren Ordner. Oder verschiebe diese Datei und alle späteren aus dem Ordner, um eine frühere Sicherung wiederherzustellen. Der Server macht dann weiter.',
+    ],
+    'unopened': [
+      'Diese Sicherungen lassen sich nicht öffnen',
+      'Sie gehören zu einem anderen Konto oder sind beschädigt. Sie wurden nicht geändert. Lege die eigenen Sicherungen dieses Servers in den Ordner. Der Server macht dann weiter.',
     ],
     'other-account': [
       'Dieser Server enthält ein anderes Konto',
@@ -96,7 +136,27 @@ export const noticeMessages: Record<Language, Record<Notice, readonly [title: st
     ],
     'unwritable': [
       'No se puede escribir en una carpeta',
-      'Haz que el usuario con este UID sea el propietario de la carpeta montada aquí, en el gestor de archivos del NAS o con chown. El servidor continuará entonces.',
+      'Haz que el usuario con este UID sea el propietario de esta carpeta, en el gestor de archivos del NAS o con chown. El servidor continuará entonces.',
+    ],
+    'backups': [
+      'Este servidor tiene copias de seguridad, pero no sus datos',
+      'En tu ordenador, abre Ajustes → Dispositivos y elige «Restaurar el servidor». Luego inicia este servidor con el nuevo archivo de Compose o comando. Para empezar con un servidor vacío, saca las copias de su carpeta.',
+    ],
+    'no-backups': [
+      'No hay copias de seguridad que restaurar',
+      'Copia los archivos de copia de seguridad del servidor a esta carpeta. El servidor continuará entonces.',
+    ],
+    'restoring': [
+      'Restaurando desde las copias de seguridad',
+      'Mantén VIVIM abierto en tu ordenador. Si se interrumpe, inicia el servidor de nuevo.',
+    ],
+    'damaged': [
+      'Una copia de seguridad no se puede restaurar',
+      'Está dañada o necesita un archivo anterior que falta. Las copias no se modificaron. Pon tu duplicado de ellas en su carpeta. O, para restaurar una copia anterior, saca de la carpeta este archivo y todos los posteriores. El servidor continuará entonces.',
+    ],
+    'unopened': [
+      'Estas copias de seguridad no se abren',
+      'Son de otra cuenta o están dañadas. No se modificaron. Pon en la carpeta las copias de este servidor. El servidor continuará entonces.',
     ],
     'other-account': [
       'Este servidor contiene otra cuenta',
@@ -130,7 +190,27 @@ export const noticeMessages: Record<Language, Record<Notice, readonly [title: st
     'offline': ['メールリレーに接続できません', 'このサーバーのインターネット接続と時計を確認してください。再試行を続けます。'],
     'unwritable': [
       'フォルダーに書き込めません',
-      'NAS のファイル管理画面または chown で、ここにマウントしたフォルダーの所有者をこの UID のユーザーにしてください。その後、処理が続きます。',
+      'NAS のファイル管理画面または chown で、このフォルダーの所有者をこの UID のユーザーにしてください。その後、処理が続きます。',
+    ],
+    'backups': [
+      'このサーバーにはバックアップがありますが、データがありません',
+      'コンピューターで「設定 → デバイス」を開き、「サーバーを復元」を選んでください。次に、新しい Compose ファイルまたはコマンドで起動してください。空のサーバーで始める場合は、バックアップをフォルダーの外に移動してください。',
+    ],
+    'no-backups': [
+      '復元するバックアップがありません',
+      'サーバーのバックアップファイルをこのフォルダーにコピーしてください。その後、処理が続きます。',
+    ],
+    'restoring': [
+      'バックアップから復元しています',
+      'コンピューターで VIVIM を開いたままにしてください。中断された場合は、サーバーをもう一度起動してください。',
+    ],
+    'damaged': [
+      '復元できないバックアップがあります',
+      '破損しているか、必要な以前のファイルがありません。バックアップは変更されていません。お手元のコピーをフォルダーに入れてください。以前のバックアップを復元する場合は、このファイルとそれ以降のファイルをフォルダーの外に移動してください。その後、処理が続きます。',
+    ],
+    'unopened': [
+      'これらのバックアップは開けません',
+      '別のアカウントのものか、破損しています。変更はされていません。このサーバーのバックアップをフォルダーに入れてください。その後、処理が続きます。',
     ],
     'other-account': [
       'このサーバーには別のアカウントがあります',
@@ -155,7 +235,21 @@ export const noticeMessages: Record<Language, Record<Notice, readonly [title: st
     'offline': ['تعذّر الوصول إلى مرحّلات البريد', 'تحقق من اتصال هذا الخادم بالإنترنت ومن ساعته. سيواصل المحاولة.'],
     'unwritable': [
       'تعذّرت الكتابة في مجلد',
-      'اجعل المستخدم صاحب هذا المعرّف مالكًا للمجلد المركّب هنا، من مدير ملفات NAS أو بالأمر chown. سيتابع الخادم بعدها.',
+      'اجعل المستخدم صاحب هذا المعرّف مالكًا لهذا المجلد، من مدير ملفات NAS أو بالأمر chown. سيتابع الخادم بعدها.',
+    ],
+    'backups': [
+      'لدى هذا الخادم نسخ احتياطية لكن بياناته مفقودة',
+      'افتح على حاسوبك الإعدادات ← الأجهزة واختر «استعادة الخادم». ثم شغّل هذا الخادم بملف Compose أو الأمر الجديد. للبدء بخادم فارغ بدلًا من ذلك، انقل النسخ الاحتياطية خارج مجلدها.',
+    ],
+    'no-backups': ['لا توجد نسخ احتياطية للاستعادة', 'انسخ ملفات النسخ الاحتياطية للخادم إلى هذا المجلد. سيتابع الخادم بعدها.'],
+    'restoring': ['جارٍ الاستعادة من النسخ الاحتياطية', 'أبقِ VIVIM مفتوحًا على حاسوبك. إن انقطعت العملية فشغّل الخادم مجددًا.'],
+    'damaged': [
+      'تعذّرت استعادة نسخة احتياطية',
+      'إنها تالفة أو تحتاج إلى ملف سابق مفقود. لم تتغير النسخ الاحتياطية. ضع نسختك منها في مجلدها، أو انقل هذا الملف وكل ما بعده خارج المجلد لاستعادة نسخة أقدم. سيتابع الخادم بعدها.',
+    ],
+    'unopened': [
+      'لا يمكن فتح هذه النسخ الاحتياطية',
+      'إنها لحساب آخر أو تالفة، ولم تتغير. ضع نسخ هذا الخادم في المجلد. سيتابع الخادم بعدها.',
     ],
     'other-account': ['يحتوي هذا الخادم على حساب آخر', 'لم يتغير شيء. شغّله بوحدة تخزين أو مجلد بيانات فارغ.'],
     'failed': ['تعذّر انضمام هذا الخادم', 'صحّح ما يلي ثم أعد تشغيله:'],

@@ -24,7 +24,7 @@ const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k O
   AND (? = '' OR EXISTS (SELECT 1 FROM event e WHERE e.account = ? AND e.position = k.position AND e.type = ?))
   ORDER BY a.chunk LIMIT ?`
 /** Cap on the count of missing chunks. */
-const MANY = 1000
+const MANY = 100_000
 const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE account = ? LIMIT ${MANY}) awaited`
 
 /** Keys and digests of up to `limit` missing chunks after the key `after`, of all events or those of one type. */
@@ -33,7 +33,7 @@ export function awaitedChunks(reader: Reader, account: number, after: number, li
   return reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, parameters)
 }
 
-/** Counts missing chunks, up to 1,000. */
+/** Counts missing chunks, up to 100,000. */
 export const awaitedCount = async (reader: Reader, account: number): Promise<number> =>
   (await reader.get<{ count: number }>(countAwaited, [account]))?.count ?? 0
 

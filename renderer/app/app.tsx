@@ -47,7 +47,7 @@ export function App(props: {
       <RandomProvider value={random}>
         <HostProvider value={host}>
           <PreferenceProvider value={keeper}>
-            <LanguageProvider language={preferences.language}>
+            <LanguageProvider language={preferences.language} usesServer={preferences.homeServer === 'here'}>
               <Router aroundNav={navigateBelowLayers}>
                 <AppBoundary>
                   <DraftsProvider value={drafts}>

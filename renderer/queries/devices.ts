@@ -37,9 +37,10 @@ export function useChangePairing(via: Did | undefined) {
   const reloadDevices = useReload('devices')
   const create = useWrite(pairings['pairings.create'], { onSettled })
   const confirm = useMutation({
-    mutationFn: async ({ pairing: { pairing, device }, full }: { pairing: Pairing; full: boolean }) => {
+    mutationFn: async (asked: { pairing: Pairing; full: boolean; backupKey?: string | undefined }) => {
+      const { pairing, device } = asked.pairing
       if (!device) throw new TypeError('nothing has claimed this pairing')
-      return (await call(pairings['pairings.confirm'], { pairing, fingerprint: device.fingerprint, full, via })).device
+      return (await call(pairings['pairings.confirm'], { ...asked, pairing, fingerprint: device.fingerprint, via })).device
     },
     onSettled: () => {
       void reloadDevices()

@@ -33,6 +33,17 @@ it('clears and sets the preferred home with its checkbox', async (test) => {
   await screen.findByRole('checkbox', { name: here, checked: true })
 })
 
+it('says that a computer which dials this one has the whole library', async (test) => {
+  await requires(test, 'mail')
+  const relay = forTest(await mailRelay())
+  const laptop = forTest(await mailNode('ada', [relay]))
+  forTest(await mailNode('ada', [relay], { prepare: pairedWith(laptop, device) }))
+  await laptop.call('library.capture', { text: 'Written on the laptop' })
+  await soon(async () => (await laptop.call('computers.list', {})).items).toMatchObject([{ lacks: 0, upToDate: true }])
+  await openApp(laptop, '/settings/devices')
+  await screen.findByText('It also has your whole library.')
+})
+
 it('says that a sixth account gets no mailbox before it is added', async () => {
   const port = await freePort()
   const laptop = forTest(await socialNode({ handle: 'ada' }))

@@ -111,7 +111,9 @@ describe('the UI translation files', () => {
 
   it('contain no unused message', () => {
     const { exact, patterns } = usedInCode()
-    const unused = Object.keys(english).filter((id) => !exact.has(id) && !patterns.some((pattern) => pattern.test(id)))
+    // `useText` picks a message with this prefix in place of the one without.
+    const ids = Object.keys(english).map((id) => id.replace(/^server\.instead\./, ''))
+    const unused = ids.filter((id) => !exact.has(id) && !patterns.some((pattern) => pattern.test(id)))
     expect(unused).toEqual([])
   })
 

@@ -105,6 +105,8 @@ const defences = {
   'A device that misuses a home server': [
     'tests/security/home-server: only for a device that may add devices',
     'tests/security/home-server: that another device has altered',
+    'tests/security/home-server: to no server that is already running',
+    'node-core/account/devices/pairings: only to the approved device',
     'tests/security/own-computers: that another device has written',
   ],
   'A household member, a phone or a used code': [

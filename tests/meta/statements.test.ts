@@ -24,6 +24,7 @@ const neverRunOnCitus: readonly Listed[] = [
   ['network/delivery/outbound/status.ts', 'min(due) AS next'],
   ['social/reconcile/tables.ts', ' restored'],
   ['app/restore/restore.ts', 'DELETE FROM watched_'],
+  ['app/restore/restore-server.ts', 'UPDATE restored'],
   ['app/restore/roll-back.ts', 'DELETE FROM'],
   ['app/pairing/replace-account.ts', 'SELECT DISTINCT'],
 ]

@@ -57,6 +57,18 @@ const publish = ({ call }: Machine, comment: string) => call('shares.create', { 
 const say = ({ call }: Machine, text: string, chat = chats.direct) => call('chats.send', { chat, text })
 const homeAt = async ({ call }: Machine) => (await call('computers.home', {})).state
 
+it('shows how much of the library the other computer lacks, until it says that it has everything', async () => {
+  const { desktop, laptop, visit, wait } = setUp()
+  const lacks = async () => (await desktop.call('computers.list', {})).items[0]?.lacks
+  const { id } = await visit(desktop, () => desktop.call('library.capture', { text: 'Only on the desktop' }))
+  expect(await visit(desktop, lacks)).toBeNull()
+  await visit(laptop, () => wait(1000))
+  expect(await visit(desktop, lacks)).toBe(1)
+  await visit(desktop, () => desktop.call('computers.send', { conversation: id ?? expect.unreachable() }))
+  await visit(laptop, () => wait(1000))
+  expect(await visit(desktop, lacks)).toBe(0)
+})
+
 describe('switching computers', () => {
   it('sends at once after each of four switches, and ends with everything on both computers and confirmed', async () => {
     const { desktop, laptop, bo, visit, use, read, wait } = setUp()

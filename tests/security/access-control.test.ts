@@ -218,6 +218,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'servers.authorize': 'admin',
   'servers.add-person': 'admin',
   'servers.set-address': 'admin',
+  'servers.back-up': 'admin',
   'servers.manage': 'share',
   'pairings.create': 'admin',
   'pairings.list': 'admin',
@@ -225,6 +226,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'pairings.cancel': 'admin',
   'pairings.claim': 'anyone',
   'pairings.progress': 'anyone',
+  'pairings.backup-key': 'anyone',
   'conversations.list': 'read',
   'conversations.get': 'read',
   'conversations.tree': 'read',
@@ -499,6 +501,7 @@ const values: Record<string, unknown> = {
 const special: Record<string, Record<string, unknown>> = {
   'agents.continue': { program: 'codex' },
   'projects.activity': { until: 0 },
+  'pairings.backup-key': { key: 'A'.repeat(43) },
   'servers.manage': { action: 'pairings.list', input: '{}' },
   'computers.remember': { remembered: false },
   'connection.set-lan-access': { open: false },

@@ -10,6 +10,7 @@ import { claimPairing } from '../../node-core/account/sync/nodes/pairing.ts'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { httpPeers } from '../../node-core/adapters/peer-http/transport.ts'
 import { serverReports } from '../../node-core/app/home-server/reports.ts'
+import { backupKeyOf } from '../../node-core/contract/backup-key.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { SessionId } from '../../node-core/contract/method.ts'
 import { listenForJoin } from '../../node-core/http/join-page.ts'
@@ -53,6 +54,16 @@ it('pairs through a server only for a device that may add devices', async () => 
   const { pairing } = await laptop.call('pairings.create', { via: deviceOf(server) })
   for (const device of [deviceOf(server), undefined]) await expect(manageAs(device)).rejects.toMatchObject({ code: 'forbidden' })
   expect((await server.call('pairings.list', {})).items).toMatchObject([{ pairing }])
+})
+
+it('passes the key of the backups to no server that is already running', async () => {
+  const backupKey = Buffer.from(backupKeyOf((await laptop.call('account.phrase', {})).phrase)).toString('base64url')
+  const asked = { pairing: 'a'.repeat(26), fingerprint: '1234 5678 9012', backupKey }
+  await expect(laptop.call('pairings.confirm', { ...asked, via: deviceOf(server) })).rejects.toMatchObject({
+    detail: 'A restore cannot go through a home server.',
+  })
+  // Here the key passes its check, and only the pairing is unknown.
+  await expect(laptop.call('pairings.confirm', asked)).rejects.toMatchObject({ code: 'not-found' })
 })
 
 it('keeps the key of a server that is authorized', async () => {

@@ -119,6 +119,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'pairings.confirm': ({ pairing }) => [{ pairing, fingerprint: '1234 5678 9012' }],
   'servers.authorize': ({ device }) => [{ device }],
   'servers.add-person': ({ device }) => [{ device }],
+  'servers.back-up': ({ device }) => [{ device }],
   'servers.set-address': ({ device }) => [{ device, url: null }],
   'pairings.cancel': ({ pairing }) => [{ pairing }],
   'devices.revoke': ({ device }) => [{ device }],

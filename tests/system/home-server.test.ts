@@ -44,7 +44,7 @@ it('serves a phone from a pasted Compose file while the laptop is off, also afte
   await server.up(compose)
   await soon(server.log).toContain('This server’s page')
   const serverPage = await openTab((await dialog.getByRole('link').getAttribute('href')) ?? '')
-  await serverPage.getByText('/vivim/data (UID 10001)').waitFor()
+  await serverPage.getByText(`${nasFolder} (UID 10001)`).waitFor()
   expect(await server.isHealthy()).toBe(false)
   chmodSync(nasFolder, 0o777)
 

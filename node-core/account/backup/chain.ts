@@ -1,15 +1,15 @@
 /** Opens and verifies a backup chain: a full backup and its increments. */
 
 import { createHash } from 'node:crypto'
-import { readdir, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { isFolder, unlessMissing } from '../../adapters/optional-file.ts'
+import { isFolder, namesIn, unlessMissing } from '../../adapters/optional-file.ts'
 import { BACKUP_FOLDER } from '../../contract/api/backups.ts'
 import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
-import { type BackupProgress, fileIdAt, type OpenBackup, openBackup } from './open.ts'
+import { type BackupProgress, type BackupSecret, fileIdAt, type OpenBackup, openBackup } from './open.ts'
 
 export interface BackupChain extends AsyncDisposable {
   /** The full backup, then each increment in order. */
@@ -19,16 +19,18 @@ export interface BackupChain extends AsyncDisposable {
   readonly size: number
 }
 
-const ending = '.backup'
+/** The names of the backup files in a folder. Those that VIVIM has named sort by age. */
+export const backupNames = async (folder: string): Promise<string[]> =>
+  (await namesIn(folder)).filter((one) => one.endsWith('.backup')).sort()
 
 /**
  * Opens the backup at `path` (the newest, if it is a folder) and its base backups from the same folder.
  * Errors: `backup-incomplete` if a base is missing, and those of {@link openBackup}.
  */
-export async function openChain(path: string, phrase: string): Promise<BackupChain> {
+export async function openChain(path: string, secret: BackupSecret): Promise<BackupChain> {
   const found = await unlessMissing(stat(path))
   if (!found) throw new VivimError('not-found', 'There is no such file.')
-  const last = await (found.isDirectory() ? openNewestBackup(path, phrase) : openBackup(path, phrase))
+  const last = await (found.isDirectory() ? openNewestBackup(path, secret) : openBackup(path, secret))
   const backups = [last]
   const close = async (): Promise<void> => {
     for (const one of backups) await one[Symbol.asyncDispose]()
@@ -44,7 +46,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
           'backup-incomplete',
           `${backups[0]?.path} depends on an earlier backup that is missing from its folder.`,
         )
-      backups.unshift(await openBackup(found, phrase).catch((error: unknown) => rethrowWithPath(error, found)))
+      backups.unshift(await openBackup(found, secret).catch((error: unknown) => rethrowWithPath(error, found)))
     }
     const size = backups.reduce((sum, one) => sum + one.size, 0)
     return { backups, newest: last, size, [Symbol.asyncDispose]: close }
@@ -55,7 +57,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
 }
 
 /** Rethrows, adding the file's path to `backup-damaged` errors. */
-function rethrowWithPath(error: unknown, path: string): never {
+export function rethrowWithPath(error: unknown, path: string): never {
   if (isVivimError(error, 'backup-damaged')) throw damaged(`${path}: ${error.detail ?? ''}`, error)
   throw error
 }
@@ -63,7 +65,7 @@ function rethrowWithPath(error: unknown, path: string): never {
 /** Maps hex backup IDs to paths. Needs no recovery phrase. */
 async function backupsIn(folder: string): Promise<Map<string, string>> {
   const found = new Map<string, string>()
-  for (const name of (await readdir(folder)).filter((one) => one.endsWith(ending)).sort()) {
+  for (const name of await backupNames(folder)) {
     const file = await fileIdAt(join(folder, name))
     if (file) found.set(hexOf(file), join(folder, name))
   }
@@ -71,7 +73,7 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
 }
 
 /** The backups that match the phrase, oldest first. Errors: `not-found`, or the last error if no backup opens. */
-async function ownBackups(folder: string, phrase: string) {
+async function ownBackups(folder: string, secret: BackupSecret) {
   const opened: (Pick<Manifest, 'created' | 'damaged'> & { file: string; path: string; base: string | undefined })[] = []
   let fault: unknown = new VivimError('not-found', 'There is no backup in that folder.')
   // The user may name the disk, in which VIVIM made a folder of its own.
@@ -79,7 +81,7 @@ async function ownBackups(folder: string, phrase: string) {
   const found = [...(await backupsIn(folder)), ...((await isFolder(inner)) ? await backupsIn(inner) : [])]
   for (const [file, path] of found) {
     try {
-      await using one = await openBackup(path, phrase)
+      await using one = await openBackup(path, secret)
       const { created, base } = one.manifest
       opened.push({ file, path, created, damaged: one.manifest.damaged, base: base && hexOf(base.file) })
     } catch (error) {
@@ -93,11 +95,11 @@ async function ownBackups(folder: string, phrase: string) {
 }
 
 /** Base backups are skipped whatever their date, since the clock may have been wrong. */
-async function openNewestBackup(folder: string, phrase: string): Promise<OpenBackup> {
-  const all = await ownBackups(folder, phrase)
+async function openNewestBackup(folder: string, secret: BackupSecret): Promise<OpenBackup> {
+  const all = await ownBackups(folder, secret)
   const newest = all.findLast(({ file }) => !all.some(({ base }) => base === file))
   if (!newest) throw new VivimError('backup-incomplete')
-  return await openBackup(newest.path, phrase)
+  return await openBackup(newest.path, secret)
 }
 
 /** The backups at `path` that are worth searching, newest first. A checked increment holds all that is intact in its base. */

@@ -4,13 +4,14 @@
  * only causes an extra full backup. The chains from before a part was damaged stay until nothing is damaged.
  */
 import { createHash } from 'node:crypto'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { chmod, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { diskError, makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import { pathExists } from '../../adapters/optional-file.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { backupNames } from './chain.ts'
 import { type BackupDeps, type BackupResult, type Base, writeBackup } from './create.ts'
 import { fileIdAt } from './open.ts'
 
@@ -94,6 +95,16 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
     throw new VivimError('bad-request', 'path: backups inside the data directory would be lost with it.')
   const names = await readdir(folder).catch(() => undefined)
   if (!names) throw new VivimError('bad-request', 'The backup folder is not there, or cannot be read.')
+}
+
+/** Lets every user of the machine read the folder's backups, which are encrypted. Skips what another user owns. */
+export async function makeReadable(folder: string): Promise<void> {
+  const allow = (path: string, bits: number) =>
+    stat(path)
+      .then(({ mode }) => ((mode & bits) === bits ? undefined : chmod(path, mode | bits)))
+      .catch(() => {})
+  await allow(folder, 0o055)
+  for (const name of await backupNames(folder).catch(() => [])) await allow(join(folder, name), 0o044)
 }
 
 const hashOf = (damage: readonly string[]): string =>

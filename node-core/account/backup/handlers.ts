@@ -14,7 +14,7 @@ import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { createLock } from '../../util/lock.ts'
 import { accountBackupBytes } from './account-create.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
-import { backUpInto, checkFolder } from './folder.ts'
+import { backUpInto, checkFolder, makeReadable } from './folder.ts'
 import { backupPlaces } from './places.ts'
 import { readPlan, savePlan } from './plan.ts'
 import { backupProblems } from './problems.ts'
@@ -23,7 +23,12 @@ import { createBackupSchedule } from './schedule.ts'
 interface BackupStore extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  config: { readonly dataDirectory: string; readonly version: string; readonly agentFolders: { readonly home: string } }
+  config: {
+    readonly dataDirectory: string
+    readonly version: string
+    readonly agentFolders: { readonly home: string }
+    readonly homeServerBackups?: string | undefined
+  }
   workPolicy: Pick<WorkPolicy, 'allows'>
   scheduler: Scheduler
   operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
@@ -62,12 +67,16 @@ export async function createBackups(
     )
     return own
   }
+  /** A container runs as a user of its own, and the NAS's user must be able to copy its backups. */
+  const letOthersCopy = async () => config.homeServerBackups && (await makeReadable(config.homeServerBackups))
+  await letOthersCopy()
   const saving = createLock()
   const schedule = createBackupSchedule({
     stored: await readPlan(dataDirectory),
     clock,
     workPolicy,
-    make: ({ folder, keep }, signal) => inTurn(async () => backUpInto(await checked(), folder, { keep }, signal)),
+    make: ({ folder, keep }, signal) =>
+      inTurn(async () => backUpInto(await checked(), folder, { keep }, signal).finally(letOthersCopy)),
     keep: (state) => saving(() => savePlan(dataDirectory, state)).finally(onChange),
     scheduler,
     onError,

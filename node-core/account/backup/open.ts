@@ -37,13 +37,16 @@ export interface OpenBackup extends AsyncDisposable {
   members(signal?: AbortSignal): AsyncIterable<{ name: string; size: number; bytes: AsyncIterable<Uint8Array> }>
 }
 
+/** A recovery phrase, or the recovery key that it gives. */
+export type BackupSecret = string | Uint8Array
+
 /** Error: `phrase-invalid`. */
-export const recoveryKeyOf = (phrase: string): Uint8Array =>
-  x25519Of(deriveSeed(seedOf(parsePhrase(phrase)), 'recovery')).privateKey
+export const recoveryKeyOf = (secret: BackupSecret): Uint8Array =>
+  typeof secret === 'string' ? x25519Of(deriveSeed(seedOf(parsePhrase(secret)), 'recovery')).privateKey : secret
 
 /** Errors: `not-found`, `backup-unknown`, `backup-too-new`, `backup-damaged`, `phrase-invalid`, `phrase-mismatch`. */
-export async function openBackup(path: string, phrase: string): Promise<OpenBackup> {
-  const recovery = recoveryKeyOf(phrase)
+export async function openBackup(path: string, secret: BackupSecret): Promise<OpenBackup> {
+  const recovery = recoveryKeyOf(secret)
   const access = await openRandomAccess(path).catch((error: unknown) => {
     throw isMissing(error) ? new VivimError('not-found', 'There is no such file.') : error
   })

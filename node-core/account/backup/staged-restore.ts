@@ -31,14 +31,31 @@ const mergeFile = 'merge.txt'
 export const MERGE_IMPORT = 'Previous library.zip'
 /** Backup chain state is specific to a store, so it moves with it. */
 const storeFiles = [...storeParts, 'backup-chains']
+const [markerFile, keyFile] = ['keychain.txt', 'keychain.json']
 /** Key files needed to reopen the previous store. */
-const keyFiles = ['keychain.txt', 'keychain.json']
+const keyFiles = [markerFile, keyFile]
 
 /** Marks the store in `stage` as complete. `name` is the folder that will hold the previous one. */
 export async function finishStaging(dataDirectory: string, stage: string, name: string, merges: boolean): Promise<void> {
   await replaceFile(join(stage, restoreNoticeFile), Buffer.from(name))
   await (merges ? replaceFile(join(stage, mergeFile), Buffer.from(name)) : endMerge(stage))
   await rename(stage, restoreStages(dataDirectory).arrived)
+  await syncFolder(dataDirectory)
+}
+
+/**
+ * Moves what is left of a store into the subfolder `name`, so that the directory can take a restored one. The key file stays unless
+ * `withKeys`. Safe to repeat after an interruption.
+ */
+export async function setStoreAside(dataDirectory: string, name: string, withKeys: boolean): Promise<void> {
+  const aside = join(dataDirectory, previousStoreFolder)
+  const names = [...storeFiles, ...(withKeys ? keyFiles : [markerFile])]
+  const paths = [aside, ...names.map((one) => join(dataDirectory, one))]
+  if (!(await Promise.all(paths.map(pathExists))).includes(true)) return
+  await makeFolder(aside)
+  if (!withKeys) await unlessMissing(copyFile(join(dataDirectory, keyFile), join(aside, keyFile)))
+  for (const one of names) await move(join(dataDirectory, one), join(aside, one))
+  await rename(aside, join(dataDirectory, name))
   await syncFolder(dataDirectory)
 }
 

@@ -4,9 +4,9 @@ import { createReadStream } from 'node:fs'
 import { type FileHandle, open, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeFolder, syncFolder } from '../../adapters/durable-file.ts'
-import type { BackupChain } from './chain.ts'
+import { type BackupChain, rethrowWithPath } from './chain.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
-import type { BackupProgress } from './open.ts'
+import type { BackupProgress, OpenBackup } from './open.ts'
 
 /** Resolves once the files are fsynced. Errors: `backup-damaged` (including a database hash mismatch), `cancelled`. */
 export async function unpackChain(
@@ -16,7 +16,12 @@ export async function unpackChain(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   let done = 0
-  for (const { manifest, members } of backups) {
+  for (const backup of backups) await unpack(backup).catch((error: unknown) => rethrowWithPath(error, backup.path))
+  const wanted = newest.manifest.base?.store.sha256
+  if (wanted && Buffer.compare(await sha256Of(join(stage, storeMember)), wanted) !== 0)
+    throw damaged('The database rebuilt from these backups does not match its checksum.')
+
+  async function unpack({ manifest, members }: OpenBackup): Promise<void> {
     for (const name of manifest.base?.gone ?? []) await rm(join(stage, name), { force: true })
     for await (const { name, bytes } of members(signal)) {
       const path = join(stage, name)
@@ -32,9 +37,6 @@ export async function unpackChain(
       await syncFolder(dirname(path))
     }
   }
-  const wanted = newest.manifest.base?.store.sha256
-  if (wanted && Buffer.compare(await sha256Of(join(stage, storeMember)), wanted) !== 0)
-    throw damaged('The database rebuilt from these backups does not match its checksum.')
 
   async function* counted(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of bytes) {

@@ -10,7 +10,15 @@ import type { Did } from '../../contract/ids.ts'
 import { fingerprintOf, pairingCode, readCode, showCode } from '../../contract/pairing.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { signFor } from '../../crypto/signing.ts'
-import { type Claim, claimBytes, createPairings, MAX_WRONG_CODES, type OpenPairing, pairingLifetime } from './pairings.ts'
+import {
+  backupKeyBytes,
+  type Claim,
+  claimBytes,
+  createPairings,
+  MAX_WRONG_CODES,
+  type OpenPairing,
+  pairingLifetime,
+} from './pairings.ts'
 
 const alice = didOf(generateKeyPairSync('ed25519').publicKey)
 const bob = didOf(generateKeyPairSync('ed25519').publicKey)
@@ -244,14 +252,14 @@ describe('a device’s verification number', () => {
 })
 
 describe('a pairing for a home server', () => {
-  function setUpServer() {
+  function setUpServer(restore = false) {
     const world = setUp()
-    const { secret = '', code } = world.pairings.create(alice, 'nas.local:4747')
+    const { secret = '', code, id } = world.pairings.create(alice, 'nas.local:4747', restore)
     function join(key: KeyObject) {
       const claim = { ...claimOf(key), kind: 'server' } as const
       return world.pairings.claim(secret, claim, signFor('pairing', claimBytes(secret, claim), key))
     }
-    return { ...world, secret, code, join }
+    return { ...world, secret, code, id, join }
   }
   const invalid = expect.objectContaining({ code: 'pairing-invalid' })
 
@@ -278,6 +286,25 @@ describe('a pairing for a home server', () => {
     const { claim, secret, code } = setUpServer()
     expect(code).toBeUndefined()
     expect(() => claim(secret, newKey())).toThrow(invalid)
+  })
+
+  it('gives the key of the backups only to the approved device, until that has the account', async () => {
+    const { pairings, secret, id, join } = setUpServer(true)
+    const stored: unknown[] = []
+    pairings.onChange((_, entry) => stored.push(entry))
+    const [key, backupKey] = [newKey(), new Uint8Array(32).fill(7)]
+    const { ticket } = join(key)
+    const ask = (signer: KeyObject, signed = 'its key') =>
+      pairings.backupKey(ticket, 'its key', signFor('pairing', backupKeyBytes(ticket, signed), signer))
+    const forged = expect.objectContaining({ code: 'event-signature' })
+    expect(() => ask(key)).toThrow(invalid)
+    await pairings.confirm(alice, id, numberOf(claimOf(key)), async () => ({ grant: 'signed' }), backupKey)
+    expect(() => ask(newKey())).toThrow(forged)
+    expect(() => ask(key, 'another key')).toThrow(forged)
+    expect(ask(key)).toBe(backupKey)
+    expect(JSON.stringify(stored)).not.toContain(JSON.stringify(backupKey))
+    pairings.forgetBackupKey(alice, secret)
+    expect(() => ask(key)).toThrow(invalid)
   })
 
   it('ends with the next one', () => {

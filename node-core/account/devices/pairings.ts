@@ -1,7 +1,7 @@
 /**
  * Pending pairings. Kept in memory, so a restart cancels them. Only a home server's pairing is stored, through `onChange`.
  * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
- * fingerprint the user saw. A code stops working after too many wrong guesses.
+ * fingerprint the user saw. A code stops working after too many wrong guesses. The key of the backups is never stored.
  */
 
 import { encode } from '@ipld/dag-cbor'
@@ -38,6 +38,7 @@ export interface OpenPairing {
   readonly code: string | undefined
   readonly claim: (Claim & { readonly fingerprint: string }) | undefined
   readonly homeServer?: string
+  readonly restore?: true
 }
 type Outcome = { readonly state: 'waiting' | 'refused' } | { readonly state: 'confirmed'; readonly grant: string }
 
@@ -48,6 +49,8 @@ export interface Entry {
   readonly code: string
   /** The address of the home server that it is for. */
   readonly homeServer?: string
+  /** That server restores itself from its backups. */
+  readonly restore?: true
   expires: number
   misses: number
   claimed: { readonly claim: Claim; readonly secret: string; readonly ticket: string } | undefined
@@ -58,6 +61,9 @@ export interface Entry {
 /** The bytes a claiming device signs (purpose `pairing`), proving key possession and protecting its details from tampering. */
 export const claimBytes = (secret: string, { device, encryption, name, kind }: Claim, instance?: Did): Uint8Array =>
   encode([secret, device, encryption, name, kind, ...(instance ? [instance] : [])])
+
+/** The bytes that a claiming device signs to get the key of the backups. */
+export const backupKeyBytes = (ticket: string, key: string): Uint8Array => encode(['backup-key', ticket, key])
 
 export type Pairings = ReturnType<typeof createPairings>
 
@@ -75,6 +81,7 @@ export interface PairingsDeps {
 
 export function createPairings({ clock, random, isForked, isRevoked, isVoid, canApprove }: PairingsDeps) {
   let entries: Entry[] = []
+  const backupKeys = new WeakMap<Entry, Uint8Array>()
   const listeners: ((account: Did, entry: Entry | undefined) => void)[] = []
   function changed({ account, homeServer }: Entry): void {
     const entry = entries.find((one) => one.account === account && one.homeServer)
@@ -93,7 +100,8 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
     if (found.confirming) throw new VivimError('conflict', 'That pairing is being confirmed.')
     return found
   }
-  const shown = ({ id, account, expires, secret, code, misses, claimed, homeServer }: Entry): OpenPairing => ({
+  const shown = ({ id, account, expires, secret, code, misses, claimed, homeServer, restore }: Entry): OpenPairing => ({
+    ...(restore && { restore }),
     ...(homeServer && { homeServer }),
     id,
     account,
@@ -125,7 +133,7 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
     onChange: (listener: (typeof listeners)[number]): void => void listeners.push(listener),
     restore: (entry: Entry): void => void entries.push({ ...entry, confirming: false }),
 
-    create(account: Did, homeServer?: string): OpenPairing {
+    create(account: Did, homeServer?: string, restore = false): OpenPairing {
       const entry: Entry = {
         id: toBase32(random(16)),
         account,
@@ -137,6 +145,7 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
         confirming: false,
         outcome: { state: 'waiting' },
         ...(homeServer && { homeServer, expires: clock.now() + DAY, misses: MAX_WRONG_CODES }),
+        ...(homeServer && restore && { restore }),
       }
       const mine = current().filter((one) => one.account === account && !one.homeServer === !homeServer)
       const surplus = new Set(homeServer ? mine : mine.slice(0, Math.max(0, mine.length - MAX_PAIRINGS + 1)))
@@ -186,9 +195,31 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
     },
 
     /** The pairing of a link, with the device that claimed it. */
-    find(account: Did, secret: string): { device: Did | undefined; isConfirmed: boolean } | undefined {
+    find(account: Did, secret: string): { device: Did | undefined; isConfirmed: boolean; restore: boolean } | undefined {
       const found = withSecret(account, secret)
-      return found && { device: found.claimed?.claim.device, isConfirmed: found.outcome.state === 'confirmed' }
+      return (
+        found && {
+          device: found.claimed?.claim.device,
+          isConfirmed: found.outcome.state === 'confirmed',
+          restore: !!found.restore,
+        }
+      )
+    },
+
+    /** The key of the backups, for the approved device's signature of `key`. Errors: `pairing-invalid`, `event-signature`. */
+    backupKey(ticket: string, key: string, signature: Uint8Array): Uint8Array {
+      const found = withTicket(ticket)
+      const backupKey = found && backupKeys.get(found)
+      if (!found?.claimed || !backupKey) throw new VivimError('pairing-invalid')
+      if (!verifyFor('pairing', backupKeyBytes(ticket, key), signature, found.claimed.claim.device))
+        throw new VivimError('event-signature')
+      return backupKey
+    },
+
+    /** Call when the device of this link has the account. */
+    forgetBackupKey(account: Did, secret: string): void {
+      const found = withSecret(account, secret)
+      if (found) backupKeys.delete(found)
     },
 
     /** Keeps a confirmed pairing from expiring while its device copies the account. */
@@ -213,23 +244,26 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
 
     /**
      * Calls `grant` for the claiming device if its fingerprint matches, and returns the result.
-     * Errors: `not-found`; `conflict` (unclaimed, different device or already being confirmed); those of `grant`, which can
-     * be retried.
+     * Errors: `not-found`; `conflict` (unclaimed, different device or already being confirmed); `bad-request` unless exactly
+     * a restore has a `backupKey`; those of `grant`, which can be retried.
      */
     async confirm<T extends { grant: string }>(
       account: Did,
       id: string,
       fingerprint: string,
       grant: (claim: Claim) => Promise<T>,
+      backupKey?: Uint8Array,
     ): Promise<T> {
       const found = pending(account, id)
       const claim = shown(found).claim
       if (!found.claimed || claim?.fingerprint !== fingerprint)
         throw new VivimError('conflict', 'The fingerprint does not match the waiting device. Check it again.')
+      if (!found.restore !== !backupKey) throw new VivimError('bad-request', 'backupKey: a restore needs it, and only a restore.')
       found.confirming = true
       try {
         const made = await grant(found.claimed.claim)
         found.outcome = { state: 'confirmed', grant: made.grant }
+        if (backupKey) backupKeys.set(found, backupKey)
         // Extend the expiry, so the device can still fetch a last-moment confirmation.
         prolong(found)
         if (!entries.includes(found)) entries = [...entries, found]

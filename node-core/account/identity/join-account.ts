@@ -11,9 +11,10 @@ import { grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
+import type { Reader, Transactor } from '../../ports/storage.ts'
 import { type AccountDeps, dataKeysOf } from './accounts.ts'
 import { decodeBundle, encodeBundle, type KeyBundle, keychainEntryName } from './bundle.ts'
-import { dataKeyKinds, newDataKey, openDataKeys } from './data-keys.ts'
+import { dataKeyKinds, newDataKey, openDataKeys, recoverDataKeys } from './data-keys.ts'
 
 /** Keys for a device that is not yet authorized. */
 export interface FreshKeys {
@@ -59,6 +60,28 @@ export async function beginJoin(
   ])
   await writer.begin(1)
   return await openBundle({ reader, writer }, { id: 1, did }, bundle)
+}
+
+/**
+ * Like {@link beginJoin}, in a store from a backup whose first account is the joined one. The recovery key opens its data keys,
+ * and is not kept. Errors: `phrase-mismatch`, `seal-broken`, keychain and storage errors.
+ */
+export async function beginJoinInBackup(
+  { storage, keychain, random }: Pick<AccountDeps, 'keychain' | 'random'> & { storage: Transactor & Reader },
+  { did, successor, grant }: Omit<JoinDetails, 'recovery'>,
+  { seeds, device }: FreshKeys,
+  recoveryKey: Uint8Array,
+): Promise<void> {
+  const row = await storage.get<{ id: number; did: Did }>('SELECT id, did FROM account ORDER BY id LIMIT 1', [])
+  if (row?.did !== did) throw new VivimError('phrase-mismatch')
+  const bundle: KeyBundle = { v: 1, kek: random(32), ...seeds, successor, grant }
+  const to = { account: row.id, did, kek: createSecretKey(bundle.kek) }
+  const { rewrap } = await recoverDataKeys(to, await dataKeysOf(storage, row.id), recoveryKey, random)
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
+  await storage.transaction(async (tx) => {
+    for (const { sql, parameters } of rewrap) await tx.run(sql, parameters)
+    await tx.run('UPDATE account SET device = ? WHERE id = ?', [device, row.id])
+  })
 }
 
 /** Opens the account of an interrupted join, if any. Errors: `seal-broken`, keychain errors. */

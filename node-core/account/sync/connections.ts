@@ -12,6 +12,8 @@ const RECENT_MS = 40_000
 export interface Connection {
   /** The vector clocks that it reported last. */
   clocks: VectorClock[]
+  /** How many chunks and files it lacked at such a clock, where it has said so. */
+  counts: { clock: VectorClock; lacks: number }[]
   /** `down`: this node syncs with others, and reaches none of them. */
   state: 'up' | 'down' | 'unknown'
   /** An agent has started it, so it sends and receives no messages. */
@@ -19,17 +21,17 @@ export interface Connection {
 }
 export interface Connections {
   /** Notes a sync request from a device. */
-  heard(account: number, device: Did, clock: VectorClock): void
+  heard(account: number, device: Did, clock: VectorClock, lacks?: number): void
   greeted(account: number, device: Did, onlySyncs: boolean): void
   to(account: number, device: Did): Connection
 }
 
 export function createConnections(time: Clock, followed: (account: number) => readonly ReplicatedNode[]): Connections {
-  const callers = new LRUCache<string, { clock: VectorClock; at: number }>(entryLimit(1000))
+  const callers = new LRUCache<string, { clock: VectorClock; lacks: number | undefined; at: number }>(entryLimit(1000))
   const syncOnly = new LRUCache<string, boolean>(entryLimit(1000))
   return {
     greeted: (account, device, onlySyncs) => void syncOnly.set(`${account} ${device}`, onlySyncs),
-    heard: (account, device, clock) => void callers.set(`${account} ${device}`, { clock, at: time.now() }),
+    heard: (account, device, clock, lacks) => void callers.set(`${account} ${device}`, { clock, lacks, at: time.now() }),
     to(account, device) {
       const caller = callers.get(`${account} ${device}`)
       const all = followed(account)
@@ -37,6 +39,9 @@ export function createConnections(time: Clock, followed: (account: number) => re
       const isUp = own.some(({ trouble }) => !trouble) || (caller !== undefined && caller.at + RECENT_MS > time.now())
       return {
         clocks: [caller?.clock, ...own.map(({ state }) => state.clock)].filter((clock) => clock !== undefined),
+        counts: [caller, ...own.map(({ state }) => state)].flatMap((one) =>
+          one?.clock && one.lacks !== undefined ? { clock: one.clock, lacks: one.lacks } : [],
+        ),
         onlySyncs: syncOnly.get(`${account} ${device}`) === true,
         state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
       }

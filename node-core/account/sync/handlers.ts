@@ -43,16 +43,18 @@ export type SyncHandlers = Omit<Handlers<typeof sync>, 'sync.exchange'> & {
 export function syncHandlers(parts: SyncDeps): SyncHandlers {
   const { reader, keysOf, accountOf, accept, backfiller, scopes, acknowledged, clocks } = parts
   return {
-    async 'sync.exchange'({ cursor, vectorClock, changes, scope, ...times }, call): Promise<SyncResponse> {
+    async 'sync.exchange'({ cursor, vectorClock, changes, scope, lacks, ...times }, call): Promise<SyncResponse> {
       const { id } = accountOf(call.account)
       if (changes.length > 0 && !call.capabilities.includes('write')) throw new VivimError('forbidden')
       if (call.device) await clocks.heard(id, call.device, times)
-      if (call.device) parts.connections?.heard(id, call.device, vectorClock)
+      if (call.device) parts.connections?.heard(id, call.device, vectorClock, lacks)
       const outcomes = changes.length > 0 ? await accept(id, changes, call.device ?? 'any') : []
       const epoch = await epochOf(reader, id)
       const held = await readLogSnapshot(reader, id)
       const whole = held.heads.every(({ device, seq }) => seq <= (vectorClock[device] ?? 0))
-      if (call.device && whole) await acknowledged?.note(id, call.device)
+      // A node does not send `lacks` in its first request, or while it joins. Only nodes send `newest`.
+      const mayLack = lacks === undefined ? times.newest !== undefined && (cursor === null || scope !== undefined) : lacks > 0
+      if (call.device && whole && !mayLack) await acknowledged?.note(id, call.device)
       const { sealer } = keysOf(id)
       const within = scope && (() => scopes.partsIn(id, scope))
       const page = await readMissingEvents(reader, { id, sealer, within }, held, vectorClock, resumePosition(cursor, epoch, held))
@@ -64,6 +66,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
         merkleRoot: merkleRoot(held.heads),
         more: page.more,
         lacks: await backfiller.count(id),
+        takesLacks: true,
         rejected: outcomes.flatMap(({ event, code, detail }, change) =>
           code === undefined
             ? []

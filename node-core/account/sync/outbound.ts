@@ -55,8 +55,16 @@ export interface PeerState {
   cursor: SyncPosition | null
   /** The peer's vector clock. Undefined before its first response. */
   clock: VectorClock | undefined
+  /** The chunks and blobs that it lacked at that clock. */
+  lacks?: number | undefined
+  /** It wants to hear what this node lacks. */
+  takesLacks?: boolean | undefined
 }
-export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined })
+export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined, lacks: undefined, takesLacks: undefined })
+
+/** For a request whose vector clock has been read already, so that the count covers all events in it. */
+export const ownLacks = async ({ filling }: OutboundDeps, { takesLacks }: PeerState): Promise<{ lacks?: number }> =>
+  filling && takesLacks ? { lacks: await filling.count() } : {}
 
 /** Exchanges events until neither node has more to send. Throws peer and storage errors. */
 export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: AbortSignal): Promise<SyncReport> {
@@ -77,9 +85,16 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
     again = undefined
     const counted = (held: LogSnapshot) => rewindToFork(clockOf(held), parting)
     const first = await peer.exchange(
-      { cursor: state.cursor, vectorClock: counted(before), changes, ...(await clocks.times()) },
+      {
+        cursor: state.cursor,
+        vectorClock: counted(before),
+        changes,
+        ...(await clocks.times()),
+        ...(await ownLacks(parts, state)),
+      },
       signal,
     )
+    Object.assign(state, { lacks: first.lacks, takesLacks: first.takesLacks })
     if (await clocks.heard?.(first)) {
       Object.assign(state, { clock: first.vectorClock, cursor: null })
       continue
@@ -95,6 +110,7 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
     state.clock = first.vectorClock
     const { answer, took } = await pullPages(parts, first, counted, report, signal)
     state.clock = answer.vectorClock
+    state.lacks = answer.lacks
     report.lacks = answer.lacks ?? 0
     // Locally rejected events are not in our vector clock, so the next sync requests them again.
     const lost = report.refused.some(({ by }) => by === 'here')
@@ -210,7 +226,7 @@ export interface SyncLoopHooks {
   /** A random number in [0, 1). */
   randomFraction(): number
   /** Called after each sync. */
-  onReport?(report: SyncReport): void
+  onReport?(report: SyncReport): unknown
   /** Called after each transfer of missing chunks and blobs. */
   onFilled?(report: FillReport): void
   onError?(error: unknown): void
@@ -251,7 +267,7 @@ export async function runSyncLoop(
     try {
       const report = await syncOnce(parts, state, signal)
       failures = 0
-      onReport?.(report)
+      await onReport?.(report)
       await fill(report.lacks > 0)
       await (meanwhile ? meanwhile(state, report, either) : Promise.race([nextChange, wait(syncDelays.idle, either)]))
     } catch (error) {

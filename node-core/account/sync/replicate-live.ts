@@ -11,6 +11,7 @@ import { merkleRoot } from './merkle.ts'
 import {
   hasUnsentEvents,
   type OutboundDeps,
+  ownLacks,
   type PeerState,
   type SyncLoopHooks,
   type SyncReport,
@@ -99,12 +100,7 @@ export function liveSyncStep(
 }
 
 /** The sync protocol on one connection. Methods return false to fall back to a full sync. */
-function createLiveExchange(
-  parts: LiveDeps,
-  state: PeerState,
-  link: SharedLink,
-  onReport: ((report: SyncReport) => void) | undefined,
-) {
+function createLiveExchange(parts: LiveDeps, state: PeerState, link: SharedLink, onReport: SyncLoopHooks['onReport']) {
   const { reader, account } = parts
   /** ID of the single pending request. */
   let open: number | undefined
@@ -123,7 +119,8 @@ function createLiveExchange(
   return {
     /** Sends the local vector clock, which subscribes to new events. */
     async begin(): Promise<void> {
-      ask({ cursor: state.cursor, vectorClock: clockOf(await readLogSnapshot(reader, account.id)), changes: [] })
+      const vectorClock = clockOf(await readLogSnapshot(reader, account.id))
+      ask({ cursor: state.cursor, vectorClock, changes: [], ...(await ownLacks(parts, state)) })
     },
     /** Sends the events the peer is missing. */
     async sendChanges(): Promise<boolean> {
@@ -135,7 +132,7 @@ function createLiveExchange(
       if (!state.clock || !hasUnsentEvents(held, state.clock, noChains)) return true
       const { events, more } = await readMissingEvents(reader, account, held, state.clock, 0)
       again = more
-      return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events })
+      return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events, ...(await ownLacks(parts, state)) })
     },
     /** Handles a message from the peer. */
     async receive({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {
@@ -147,6 +144,7 @@ function createLiveExchange(
       const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
       await storeReceived(parts, answer.events, report)
       state.clock = answer.vectorClock
+      state.lacks = answer.lacks
       state.cursor = report.refused.length > 0 ? null : answer.newCursor
       if (isAnswer) {
         open = undefined
@@ -155,7 +153,7 @@ function createLiveExchange(
       report.lacks = answer.lacks ?? 0
       const held = await readLogSnapshot(reader, account.id)
       report.equal = Buffer.compare(merkleRoot(held.heads), answer.merkleRoot) === 0
-      onReport?.(report)
+      await onReport?.(report)
       if (answer.more || answer.rejected.length > 0) return false
       // Missing chunks and blobs are transferred after a full sync.
       const moved = report.pulled + report.pushed > 0

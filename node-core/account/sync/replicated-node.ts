@@ -26,11 +26,23 @@ export interface ReplicatedNode {
   /** Callbacks waiting for the next sync result. */
   asked: (() => void)[]
   live: boolean
+  /** When both nodes last had the same events, and when they also lacked none of their content. */
+  lastEqual: number | null
   lastSynced: number | null
+  /** A transfer of content has ended since the last sync began, so the peer's count is out of date. */
+  isRecountDue: boolean
   trouble: OtherNode['trouble']
 }
-export function recordSyncReport(one: ReplicatedNode, { refused: [first], fork, equal }: SyncReport, now: number): void {
-  if (equal) one.lastSynced = now
+/** `lacksHere` counts the chunks and blobs that this node lacks. */
+export function recordSyncReport(one: ReplicatedNode, report: SyncReport, lacksHere: number, now: number): void {
+  const {
+    refused: [first],
+    fork,
+    equal,
+    lacks,
+  } = report
+  if (equal) one.lastEqual = now
+  if (equal && lacks + lacksHere === 0) one.lastSynced = now
   if (fork && !equal)
     recordFailure(one, 'event-fork', `${catalogue['event-fork'].title} (${fork.device}, number ${fork.seq})`, now)
   else if (first?.code === 'event-schema') {
@@ -56,8 +68,8 @@ export function notifyWaiters(one: ReplicatedNode): void {
 }
 
 export function toNodeStatus(
-  { node, state, live, lastSynced, trouble }: ReplicatedNode,
-  held: LogSnapshot,
+  { node, state, live, lastEqual, lastSynced, trouble }: ReplicatedNode,
+  { held, lacks }: { held: LogSnapshot; lacks: number },
   workPolicy: WorkPolicy,
 ): OtherNode {
   const { id, url, instance, added, authority } = node
@@ -69,6 +81,7 @@ export function toNodeStatus(
     lastSynced,
     trouble,
     behind: replicationLag(held, state),
+    lacking: state.lacks === undefined ? null : { here: lacks, there: state.lacks },
     authority: authority ? new X509Certificate(authority).fingerprint256 : null,
     state: !workPolicy.allows('sync')
       ? 'paused'
@@ -76,7 +89,7 @@ export function toNodeStatus(
         ? 'trouble'
         : live
           ? 'live'
-          : lastSynced === null
+          : lastEqual === null
             ? 'starting'
             : 'polling',
   }

@@ -1,4 +1,5 @@
 /** Replication under the work policy: pausing and catching up. In one process, without sockets. */
+import { Readable } from 'node:stream'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -150,4 +151,18 @@ it('retries a failed sync without waiting for the back-off delay when a poll is 
   await expect.poll(titles).toEqual(['meanwhile'])
   expect(asked.length).toBeGreaterThan(before)
   expect((await of())?.state).toBe('polling')
+})
+
+it('counts what the other node lacks, and is synced only once that node says it has everything', async () => {
+  const { workPolicy, of, sync } = await follow()
+  workPolicy.set({ level: 'saving', sync: true })
+  const { id } = await second.blobs.put(second.account.did, Readable.from([Buffer.from('a picture')]))
+  await second.import([conversation('with a picture', [id])])
+  const { lastSynced, ...waiting } = await sync()
+  expect(waiting).toMatchObject({ behind: { here: 0, there: 0 }, lacking: { here: 0, there: 1 } })
+  second.clock.advance(1000)
+  expect((await sync()).lastSynced).toBe(lastSynced)
+
+  workPolicy.set({ level: 'normal', sync: true })
+  await expect.poll(of).toMatchObject({ lacking: { here: 0, there: 0 }, lastSynced: second.clock.now() })
 })

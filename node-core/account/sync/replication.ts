@@ -74,6 +74,10 @@ export function createReplication(parts: ReplicationDeps) {
   let waiting: (() => void)[] | undefined = []
   const published = new Map<number, readonly PublishedRoute[]>()
   const accountIn = (account: number) => ({ id: account, sealer: keysOf(account).sealer })
+  const holdings = async (account: number) => ({
+    held: await readLogSnapshot(reader, account),
+    lacks: await backfiller.count(account),
+  })
 
   function follow(account: ReplicatedAccount, node: KnownNode): ReplicatedNode {
     const stop = new AbortController()
@@ -95,7 +99,9 @@ export function createReplication(parts: ReplicationDeps) {
       },
       asked: [],
       live: false,
+      lastEqual: null,
       lastSynced: null,
+      isRecountDue: false,
       trouble: null,
     }
     const peer: PeerAddress = {
@@ -144,14 +150,21 @@ export function createReplication(parts: ReplicationDeps) {
     const pacing = {
       changed: (signal: AbortSignal) => changed(account.id, signal),
       wait(milliseconds: number, signal: AbortSignal) {
-        if (one.asked.length > 0) return Promise.resolve()
+        const isDue = one.asked.length > 0 || one.isRecountDue
+        one.isRecountDue = false
+        if (isDue) return Promise.resolve()
         one.nudge = new AbortController()
         return waitFor(after, milliseconds, AbortSignal.any([signal, one.nudge.signal]))
       },
       randomFraction: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
-      onReport(report: SyncReport) {
-        recordSyncReport(one, report, clock.now())
+      async onReport(report: SyncReport) {
+        recordSyncReport(one, report, await backfiller.count(account.id), clock.now())
         notifyWaiters(one)
+      },
+      onFilled({ pulled, pushed }: FillReport) {
+        if (pulled + pushed === 0) return
+        one.isRecountDue = true
+        one.nudge.abort()
       },
       onLive(live: boolean) {
         one.live = live
@@ -252,7 +265,7 @@ export function createReplication(parts: ReplicationDeps) {
     },
     followed: (account: number): ReplicatedNode[] => [...all.values()].filter((one) => one.account === account),
     async list(account: number): Promise<OtherNode[]> {
-      const held = await readLogSnapshot(reader, account)
+      const held = await holdings(account)
       return [...all.values()]
         .filter((one) => one.account === account && !one.node.isPublished)
         .map((one) => toNodeStatus(one, held, workPolicy))
@@ -261,7 +274,7 @@ export function createReplication(parts: ReplicationDeps) {
     async sync(account: number, id: string, signal: AbortSignal): Promise<OtherNode> {
       const one = found(account, id)
       if (!waiting && workPolicy.allows('sync')) await triggerSync(one, signal)
-      return toNodeStatus(one, await readLogSnapshot(reader, account), workPolicy)
+      return toNodeStatus(one, await holdings(account), workPolicy)
     },
     /** Syncs with all of an account's nodes, waiting briefly for them. Returns false if replication has not started. */
     async pullAll(account: number, signal: AbortSignal): Promise<boolean> {
@@ -291,7 +304,7 @@ export function createReplication(parts: ReplicationDeps) {
         if (node.url === other.url || node.instance === other.instance) await remove(account.id, node.id)
       const node: KnownNode = { ...other, id: toBase32(random(16)), added: clock.now() }
       await write([putNode(accountIn(account.id), node)])
-      return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), workPolicy)
+      return toNodeStatus(follow(account, node), await holdings(account.id), workPolicy)
     },
     remove,
     /** Finishes a sync with each node, except those that are waiting for a retry. */

@@ -19,16 +19,19 @@ interface HouseholdDeps {
   apiOf(account: Did): ApiCall
   hosting: Pick<Hosting, 'onSignUp'>
   onJoined(): void
+  /** The people as a server last reported them. */
+  reported(): Promise<HouseholdMember[]>
 }
 export interface Household {
-  list(): Promise<HouseholdMember[]>
+  /** `lastBackup` is when the newest backup was made. */
+  list(lastBackup: number | null): Promise<HouseholdMember[]>
   /** Error: `not-found` unless the circle is the owner's. */
   invite(circle: string | undefined): Promise<PersonCode>
 }
 
 export function createHousehold(
   context: ContextWith<'clock' | 'failed' | 'storage'>,
-  { owner, apiOf, hosting, onJoined }: HouseholdDeps,
+  { owner, apiOf, hosting, onJoined, reported }: HouseholdDeps,
 ): Household {
   const { clock } = context
   const call: ApiCall = (name, input) => apiOf(owner)(name, input)
@@ -57,14 +60,20 @@ export function createHousehold(
   hosting.onSignUp((signUp) => welcome(signUp).catch(context.failed('connecting a new person with the owner')).then(onJoined))
 
   return {
-    async list() {
+    async list(lastBackup) {
       const { items } = await call('hosting.accounts', { limit: MAX_LISTED })
       const others = items.filter(({ role, state }) => role === 'user' && state !== 'deleting')
       return await Promise.all(
-        others.map(async ({ did, note }) => {
+        others.map(async ({ did, note, state, created }) => {
           // A locked account's profile cannot be read.
           const { profile } = (await apiOf(did)('profile.get', {}).catch(ignoreErrors())) ?? {}
-          return { id: did, name: profile?.name || profile?.username || note }
+          const known = profile ? undefined : (await reported()).find(({ id }) => id === did)?.name
+          return {
+            id: did,
+            name: profile?.name || profile?.username || known || note,
+            ...(state === 'locked' && { locked: true as const }),
+            ...(state !== 'locked' && created > (lastBackup ?? 0) && { notBackedUp: true as const }),
+          }
         }),
       )
     },

@@ -8,9 +8,11 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
 import type { Api } from '../../contract/api/index.ts'
+import { missingOn } from '../../contract/api/nodes.ts'
 import { pairings } from '../../contract/api/pairings.ts'
 import { personCode, type serverPairingMethods, servers } from '../../contract/api/servers.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
+import { UPDATE_SERVER } from '../../contract/home-server.ts'
 import type { Did } from '../../contract/ids.ts'
 import { decoded, type Handlers } from '../../contract/method.ts'
 import type { UserProblem } from '../../contract/problem-kinds.ts'
@@ -24,10 +26,12 @@ import { type ReportedServer, readServers } from './reports.ts'
 declare const VIVIM_IMAGE: string | undefined
 const builtImage = typeof VIVIM_IMAGE === 'string' ? VIVIM_IMAGE : ''
 
+const needsUpdate = (): VivimError => new VivimError('conflict', UPDATE_SERVER)
 const newKey = z.object({ device: did, encryption: z.string() })
 
 type Extended = Pick<Api, (typeof serverPairingMethods)[number] | 'devices.list'>
 type Action = Request['action']
+type Routed = { via?: Did | undefined; restore?: boolean | undefined; backupKey?: string | undefined }
 
 interface ManagingDeps {
   /** The operator's account. */
@@ -55,6 +59,14 @@ export function createManaging(
     time: () => clock.now(),
     limits: () => ({ items: 30, bytes: Infinity }),
   })
+  /** By the device of a restored server: the servers that it replaces. */
+  const replaced = createCache<Did[]>(context, {
+    name: 'servers.replaced',
+    source: 'none',
+    subject: 'none',
+    time: () => clock.now(),
+    limits: () => ({ items: 30, bytes: Infinity }),
+  })
   const isCluster = config.databaseUrl !== undefined
   const serversOf = async (asked: Did) => (asked === account && !isCluster ? await readServers(context, account) : [])
   const isHere = (server: ReportedServer): boolean => server.device.did === accountOf(account).device
@@ -65,9 +77,26 @@ export function createManaging(
   async function followNew(): Promise<void> {
     for (const server of await serversOf(account)) {
       const [key, value] = [`${instance.did} ${server.device.did}`, `${server.address} ${server.authority}`]
-      if (server.instance === instance.did || (await added.get(account, key)) === value) continue
-      await follow(server)
-      await added.put(account, key, value)
+      if (server.address === config.homeServer) {
+        // A restored server finds the report of the lost one, with its own address.
+        const node = await nodeOf(server)
+        if (node) await following.remove(accountOf(account).id, node.id)
+      } else if (server.instance !== instance.did && (await added.get(account, key)) !== value) {
+        await follow(server)
+        await added.put(account, key, value)
+      }
+    }
+  }
+
+  /** A revocation voids the events that have not arrived here, so it waits for the restored server's report, which follows them. */
+  async function revokeReplaced(): Promise<void> {
+    const all = await serversOf(account)
+    for (const server of all) {
+      const former = (await replaced.get(account, server.device.did)) ?? []
+      // The key is gone rather than stolen, so the chats in Delta Chat stay.
+      for (const device of former.filter((one) => all.some((other) => other.device.did === one)))
+        await call('delta-chat.revoke-device', { device }).catch(ignoreErrors('keys-missing'))
+      if (former.length > 0) await replaced.delete(account, server.device.did)
     }
   }
 
@@ -86,15 +115,39 @@ export function createManaging(
   const ask = (server: ReportedServer, action: Action, input: string) => client(accountOf(account), server, { action, input })
   /** Passes a pairing method on to the server that `via` names. */
   const routed =
-    <Asked extends { via?: Did | undefined }, Caller extends { account: Did }, Result, Remote>(
+    <Asked extends Routed, Caller extends { account: Did }, Result, Remote>(
       name: Action,
       output: z.ZodType<Remote>,
       here: (input: Asked, caller: Caller) => Promise<Result>,
     ) =>
-    async (input: Asked, caller: Caller): Promise<Result | Remote> =>
-      input.via
-        ? output.parse(await ask(await find(caller.account, input.via), name, JSON.stringify(input)))
-        : await here(input, caller)
+    async (input: Asked, caller: Caller): Promise<Result | Remote> => {
+      if (!input.via) return await here(input, caller)
+      if (input.restore || input.backupKey) throw new VivimError('bad-request', 'A restore cannot go through a home server.')
+      return output.parse(await ask(await find(caller.account, input.via), name, JSON.stringify(input)))
+    }
+
+  const createPairing: (typeof local)['pairings.create'] = async (input, caller) => {
+    if (input.restore && (input.homeServer === undefined || caller.account !== account))
+      throw new VivimError('bad-request', 'restore: needs homeServer, and the operator’s account.')
+    // Only the home node collects the server's requests, and the lost server may still have that role.
+    if (input.restore) await call('delivery.set-home', {}).catch(ignoreErrors('profile-needed'))
+    return await local['pairings.create'](input, caller)
+  }
+  const confirmPairing: (typeof local)['pairings.confirm'] = async (input, caller) => {
+    const { items } = decoded(await local['pairings.list']({}, caller))
+    const { restore, homeServer, device } = items.find(({ pairing }) => pairing === input.pairing) ?? {}
+    const confirmed = await local['pairings.confirm'](input, caller)
+    if (restore && device) {
+      const all = await serversOf(caller.account)
+      const former = all.filter(({ address }) => all.length === 1 || address === homeServer).map((one) => one.device.did)
+      await replaced.put(
+        account,
+        device.did,
+        former.filter((one) => one !== device.did),
+      )
+    }
+    return confirmed
+  }
 
   async function authorize(server: ReportedServer): Promise<{ id: Did; formerRevoked: boolean }> {
     if (!server.needsAuthorization) throw new VivimError('conflict', 'That server is authorized.')
@@ -115,7 +168,7 @@ export function createManaging(
   /** Error: `conflict` for a server of 0.7.0, which knows only pairing. */
   async function findCurrent(asked: Did, device: Did): Promise<ReportedServer> {
     const server = await find(asked, device)
-    if (!server.people) throw new VivimError('conflict', 'Update VIVIM on the home server first.')
+    if (!server.people) throw needsUpdate()
     return server
   }
 
@@ -133,6 +186,7 @@ export function createManaging(
         const items = (await serversOf(asked)).map(async (server) => {
           const { device, address, version, lastBackup, needsAuthorization } = server
           const inbound = (await call('devices.list', {})).items.find((one) => one.did === device.did)?.lastSynced
+          const node = await nodeOf(server)
           return {
             id: device.did,
             instance: server.instance,
@@ -140,8 +194,11 @@ export function createManaging(
             address,
             here: isHere(server),
             version,
-            lastSynced: Math.max(inbound ?? 0, (await nodeOf(server))?.lastSynced ?? 0) || null,
+            lastSynced: Math.max(inbound ?? 0, node?.lastSynced ?? 0) || null,
             lastBackup,
+            missing: node && !node.trouble ? missingOn(node) : null,
+            authority: node?.authority ?? null,
+            folder: (capabilities.includes('admin') && server.folder) || null,
             problems: capabilities.includes('admin') ? server.problems : [],
             needsAuthorization,
             people: capabilities.includes('admin') ? (server.people ?? []) : [],
@@ -174,14 +231,24 @@ export function createManaging(
         await syncWith(server)
         return result
       },
-      'pairings.create': routed('pairings.create', pairings['pairings.create'].output, local['pairings.create']),
+      async 'servers.back-up'({ device }, caller) {
+        const server = await find(caller.account, device)
+        await syncWith(server)
+        const answer = await ask(server, 'back-up', '').catch((error: unknown) => {
+          // Up to 0.8.0 a server does not know this action, and its report does not say so.
+          throw isVivimError(error, 'bad-request') && server.version !== config.version ? needsUpdate() : error
+        })
+        await syncWith(server)
+        return servers['servers.back-up'].output.parse(answer)
+      },
+      'pairings.create': routed('pairings.create', pairings['pairings.create'].output, createPairing),
       'pairings.list': routed('pairings.list', pairings['pairings.list'].output, local['pairings.list']),
-      'pairings.confirm': routed('pairings.confirm', pairings['pairings.confirm'].output, local['pairings.confirm']),
+      'pairings.confirm': routed('pairings.confirm', pairings['pairings.confirm'].output, confirmPairing),
       'pairings.cancel': routed('pairings.cancel', pairings['pairings.cancel'].output, local['pairings.cancel']),
     },
     start() {
       if (isCluster) return
-      const review = (): void => tasks.soon('follow', 500, () => exclusive(followNew))
+      const review = (): void => tasks.soon('follow', 500, () => exclusive(() => followNew().then(revokeReplaced)))
       // Reports arrive by sync, whose commits do not list their records.
       context.onCommit((_, contentOnly, records) => {
         if (!contentOnly && !records) review()

@@ -9,7 +9,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, lastWriter } from '../../base/records/index.ts'
 import { did, time } from '../../contract/api/fields.ts'
 import { listedProblem } from '../../contract/api/problems.ts'
-import { householdMember, serverWebAddress } from '../../contract/api/servers.ts'
+import { householdMember, serverFolder, serverWebAddress } from '../../contract/api/servers.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { serverAddress } from '../../contract/home-server.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -29,6 +29,7 @@ const reportSchema = z.object({
   seen: z.record(z.string(), time),
   /** Absent up to 0.7.0. */
   people: z.array(householdMember).optional(),
+  folder: serverFolder.optional(),
   web: serverWebAddress.optional().catch(undefined),
 })
 type Report = z.output<typeof reportSchema>

@@ -24,6 +24,8 @@ import { mayManageServers, readServers, writeReport } from './reports.ts'
 const SETUP_POLL_MS = 3000
 /** The laptop's dialog waits to hear that an approved phone has signed in. */
 const REPORTS_AFTER_PAIRING_MS = [2000, 5000, 15_000]
+/** By then the new person's phone is paired, and their friendship with the owner is made. */
+const BACKUP_AFTER_JOIN_MS = 5000
 const MAX_PROBLEMS = 20
 const CONNECT_MS = { step: 20, most: 3000 }
 
@@ -58,7 +60,16 @@ export function createServing(
     time: () => clock.now(),
     limits: () => ({ items: 30, bytes: Infinity }),
   })
-  const household = createHousehold(context, { owner: account, apiOf, hosting, onJoined: () => tasks.run('report', report) })
+  const household = createHousehold(context, {
+    owner: account,
+    apiOf,
+    hosting,
+    onJoined() {
+      tasks.run('report', report)
+      if (address !== undefined) tasks.later('backup', BACKUP_AFTER_JOIN_MS, () => backUp().catch(ignoreErrors()))
+    },
+    reported: async () => (await readServers(context, account)).flatMap(({ people }) => people ?? []),
+  })
   let nextKeys: FreshKeys | undefined
 
   if (address !== undefined) {
@@ -91,6 +102,16 @@ export function createServing(
     }
   }
 
+  /** A failure also shows among the reported problems. */
+  const backUp = (): Promise<unknown> => call('backups.run', {}).finally(report)
+
+  /** Covers a restart just after someone joined, a failed backup, and people who joined under 0.8.0. */
+  async function backUpNewPeople(): Promise<void> {
+    const { last, trouble } = await call('backups.schedule', {})
+    if (!last || (trouble && clock.now() - trouble.at < HOUR)) return
+    if ((await household.list(last.created)).some(({ notBackedUp }) => notBackedUp)) await backUp().catch(ignoreErrors())
+  }
+
   async function report(): Promise<void> {
     if (address === undefined) return
     const root = lan.tls()?.root
@@ -100,18 +121,21 @@ export function createServing(
         ? []
         : [[did, Math.max(granted, lastSeen - (lastSeen % HOUR))]],
     )
+    const lastBackup = (await call('backups.schedule', {})).last?.created ?? null
+    const path = config.homeServerFolder
     await writeReport(context, account, {
       seen: Object.fromEntries(seen),
       instance: instance.did,
       address,
       ...(root && { authority: Buffer.from(root.bytes).toString('base64') }),
-      people: await household.list(),
+      people: await household.list(lastBackup),
+      ...(path && { folder: { path, owner: `${process.getuid?.()}:${process.getgid?.()}` } }),
       web: await webAddress(),
       version: config.version,
-      lastBackup: (await call('backups.schedule', {})).last?.created ?? null,
-      // The laptop has its own list of the problems between devices.
+      lastBackup,
+      // The laptop has its own list of the problems between devices, and `people` says who is locked.
       problems: items
-        .filter(({ kind }) => kind !== 'home-replaced')
+        .filter(({ kind }) => kind !== 'home-replaced' && kind !== 'keys-missing')
         .filter(({ kind }) => problemKindOf(kind)?.screen !== '/settings/devices' && !problemKindOf(kind)?.isPrecaution)
         .slice(0, MAX_PROBLEMS),
     }).catch(ignoreErrors('event-revoked'))
@@ -142,6 +166,11 @@ export function createServing(
 
   async function run({ action, input }: Request): Promise<unknown> {
     if (action === 'new-key' || action === 'use-key') return await replaceKey(action === 'use-key' ? input : undefined)
+    if (action === 'back-up') {
+      if (!(await call('backups.schedule', {})).folder) throw new VivimError('conflict', 'The server’s backups are turned off.')
+      // The laptop stops waiting before a large backup has ended.
+      return { done: await Promise.race([backUp().then(() => true), setTimeout(ANSWER_MS / 2, false, { ref: false })]) }
+    }
     const asked = attempt(() => JSON.parse(input))
     if (action === 'add-person') return await household.invite(parsed(personRequest, asked).circle)
     if (action === 'set-address') return await setAddress(parsed(addressRequest, asked))
@@ -178,6 +207,7 @@ export function createServing(
       if (address === undefined) return
       tasks.run('setup', setUp)
       tasks.repeat('report', { everyMs: MINUTE }, report)
+      tasks.repeat('new people', { everyMs: MINUTE }, backUpNewPeople)
     },
     stop: tasks.stop,
   }

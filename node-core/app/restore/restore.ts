@@ -6,7 +6,7 @@
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openAccountBackup } from '../../account/backup/account-open.ts'
-import { openChain } from '../../account/backup/chain.ts'
+import { type BackupChain, openChain } from '../../account/backup/chain.ts'
 import { storeMember } from '../../account/backup/format.ts'
 import { storeParts } from '../../account/backup/members.ts'
 import type { BackupProgress } from '../../account/backup/open.ts'
@@ -52,8 +52,16 @@ const STAGE = 'restoring'
  * `cancelled`, keychain errors and those of {@link openChain}. A failure adds nothing to the directory.
  */
 export async function restoreBackup(path: string, parts: RestoreDeps): Promise<Restored> {
-  const { dataDirectory } = parts
   await using backup = await openSource(path, parts)
+  const { accounts, created, isAccountBackup } = backup
+  const { did: account } = await restoreFrom(backup, parts.dataDirectory, (stage) =>
+    recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random, created, parts.closesLinks)),
+  )
+  return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size, isAccountBackup }
+}
+
+/** `recover` gives the unpacked store its keys. Errors: see {@link restoreBackup}. */
+export async function restoreFrom<T>(backup: Source, dataDirectory: string, recover: (stage: string) => Promise<T>): Promise<T> {
   await makeFolder(dataDirectory)
   const lock = await lockDirectory(dataDirectory)
   const stage = join(dataDirectory, STAGE)
@@ -68,12 +76,9 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
     }
     await ensureFree(dataDirectory, backup.spaceNeeded)
     await backup.unpack(stage)
-    const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) =>
-      resetMachineState(storage, parts.random, backup.created, parts.closesLinks),
-    )
+    const recovered = await recover(stage)
     await moveIntoPlace(stage, dataDirectory)
-    const { accounts, created, isAccountBackup } = backup
-    return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size, isAccountBackup }
+    return recovered
   } catch (error) {
     throw diskError(error)
   } finally {
@@ -103,7 +108,10 @@ async function openSource(path: string, parts: RestoreDeps): Promise<Source> {
       spaceNeeded: single.size * 2,
       unpack: (stage) => unpackAccount(single, stage, parts),
     }
-  const chain = await openChain(path, parts.phrase)
+  return chainSource(await openChain(path, parts.phrase), parts)
+}
+
+export function chainSource(chain: BackupChain, parts: Pick<RestoreDeps, 'onProgress' | 'signal'>): Source {
   return {
     ...chain,
     ...chain.newest.manifest,

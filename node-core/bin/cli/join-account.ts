@@ -8,7 +8,7 @@ import { refuseLostStore, storeState } from '../secrets/lost-store.ts'
 import { readMarker } from '../secrets/marker.ts'
 import type { Context, OpenKeychainOptions } from './context.ts'
 
-interface JoinOptions extends Pick<JoinDeps, 'agree' | 'onApproved' | 'onFingerprint' | 'onProgress'> {
+interface JoinOptions extends Pick<JoinDeps, 'agree' | 'backups' | 'onApproved' | 'onFingerprint' | 'onProgress'> {
   wishes: OpenKeychainOptions
   silences?: readonly number[]
 }

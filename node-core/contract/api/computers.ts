@@ -1,7 +1,7 @@
 /** The account's other computers, which keep this one up to date by mail. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { conversationId, did, time } from './fields.ts'
+import { conversationId, count, did, time } from './fields.ts'
 
 export const MAX_SENT_CONVERSATION_BYTES = 32 * 1024 * 1024
 
@@ -34,6 +34,7 @@ export const computers = defineMethods({
           instance: did.nullable().describe('As in `nodes.list`. Null until it has started.'),
           lastHeard: time.nullable().describe('When it wrote its latest mail to this computer.'),
           upToDate: z.boolean().describe('Whether it has confirmed everything but imported content.'),
+          lacks: count.nullable().describe('The library parts and files that it says it lacks. 0 only if it holds everything.'),
           sending: z.array(conversationId).describe('Conversations that were sent to it, and are not confirmed yet.'),
         }),
       ),

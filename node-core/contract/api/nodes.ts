@@ -25,7 +25,7 @@ export const otherNode = z
         'live: changes are pushed immediately. polling: checked every 30 seconds. trouble: failed, will retry. paused: by ' +
           'the user or before sleep.',
       ),
-    lastSynced: time.nullable().describe('When both nodes were last in sync; null if not since startup.'),
+    lastSynced: time.nullable().describe('When both nodes last held everything; null if not since startup.'),
     behind: z
       .object({
         here: z.int().nonnegative().describe('Events that this node lacks.'),
@@ -33,6 +33,10 @@ export const otherNode = z
       })
       .nullable()
       .describe('Lag as of the last exchange; null if there was none since startup.'),
+    lacking: z
+      .object({ here: z.int().nonnegative(), there: z.int().nonnegative() })
+      .nullable()
+      .describe('The parts of the library and the files that each node lacks. Null until the other one has said so.'),
     trouble: z
       .object({ code: z.string(), text: z.string().describe('In English.'), since: time })
       .nullable()
@@ -40,6 +44,12 @@ export const otherNode = z
   })
   .meta({ id: 'OtherNode' })
 export type OtherNode = z.output<typeof otherNode>
+
+/** How much the two nodes lack together, or null while that is not known. They are synced at 0. */
+export function missingOn({ behind, lacking, lastSynced }: OtherNode): number | null {
+  const count = behind && lacking && behind.here + behind.there + lacking.here + lacking.there
+  return count === 0 && lastSynced === null ? null : count
+}
 
 export const nodes = defineMethods({
   'nodes.list': {

@@ -21,6 +21,11 @@ const fingerprint = z
   .regex(/^\d{4} \d{4} \d{4}$/)
   .describe('The fingerprint of the device’s public keys. It must match on both screens.')
 const kind = z.enum(deviceKinds)
+const key = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
+const signature = z
+  .string()
+  .regex(/^[A-Za-z0-9_-]{86}$/)
+  .describe('64 bytes in base64url.')
 const via = did.optional().describe('A home server, to pair with it instead of this node.')
 
 const pairing = z
@@ -38,6 +43,7 @@ const pairing = z
       .describe('A code for manual entry. Null once claimed, or after too many wrong attempts (the link still works).'),
     device: z.object({ did, name: z.string(), kind, fingerprint }).nullable().describe('The device awaiting confirmation.'),
     homeServer: z.string().optional().describe('The address of the home server that it is for.'),
+    restore: z.literal(true).optional().describe('That server restores itself from its backups.'),
   })
   .meta({ id: 'Pairing' })
 export type Pairing = z.output<typeof pairing>
@@ -54,6 +60,7 @@ export const pairings = defineMethods({
       homeServer: serverAddress
         .optional()
         .describe('HOST:PORT of a new home server. The pairing then lasts a day, has no code, and replaces an earlier one.'),
+      restore: z.boolean().optional().describe('The home server has lost its data. This node becomes the home node meanwhile.'),
     }),
     output: pairing,
     errors: ['not-found', 'peer-unreachable'],
@@ -94,9 +101,19 @@ export const pairings = defineMethods({
         .boolean()
         .default(false)
         .describe('For nodes: also grants `publish` and `grant`, so that it can authorize and revoke devices.'),
+      backupKey: key.optional().describe('Required for a restore: the account’s X25519 recovery key in base64url.'),
     }),
     output: z.object({ device }),
-    errors: ['not-found', 'conflict', 'already-there', 'device-forked', 'event-not-granted', 'event-revoked', 'peer-unreachable'],
+    errors: [
+      'not-found',
+      'conflict',
+      'already-there',
+      'device-forked',
+      'event-not-granted',
+      'event-revoked',
+      'peer-unreachable',
+      'phrase-mismatch',
+    ],
   },
   'pairings.cancel': {
     http: 'DELETE /api/v1/pairings/{pairing}',
@@ -122,16 +139,10 @@ export const pairings = defineMethods({
         .regex(/^(?:[A-Za-z0-9_-]{43}|[a-z2-7]{8})$/)
         .describe('The link’s secret, or the code without its dash, in lower case.'),
       device: did,
-      encryption: z
-        .string()
-        .regex(/^[A-Za-z0-9_-]{43}$/)
-        .describe('Its X25519 public key in base64url.'),
+      encryption: key.describe('Its X25519 public key in base64url.'),
       name: label,
       kind,
-      signature: z
-        .string()
-        .regex(/^[A-Za-z0-9_-]{86}$/)
-        .describe('64 bytes in base64url.'),
+      signature,
       instance: did.optional().describe('The node that the device expects. If given, it is signed as a sixth element.'),
       grant: z
         .string()
@@ -163,5 +174,17 @@ export const pairings = defineMethods({
       grant: z.string().optional().describe('The signed grant, DAG-CBOR in base64url: the device’s first event holds it.'),
     }),
     errors: ['pairing-invalid'],
+  },
+  'pairings.backup-key': {
+    http: 'POST /api/v1/pair/backup-key',
+    summary:
+      'Gives the key of the backups to a home server whose restore is confirmed. Signed by its device key, over UTF-8 ' +
+      '“vivim/v1/pairing” NUL and the DAG-CBOR of ["backup-key", ticket, key].',
+    kind: 'json',
+    callers: 'open',
+    scope: 'node',
+    input: z.strictObject({ ticket, key: key.describe('An X25519 public key for this one request, in base64url.'), signature }),
+    output: z.object({ sealed: z.string().describe('HPKE for `key`, with the ticket as associated data, in base64url.') }),
+    errors: ['pairing-invalid', 'event-signature'],
   },
 })

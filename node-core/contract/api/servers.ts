@@ -2,11 +2,17 @@
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { addressLevels, tunnelChoice } from '../tunnel.ts'
-import { did, time } from './fields.ts'
+import { count, did, time } from './fields.ts'
 import { listedProblem } from './problems.ts'
 import { reachability } from './tunnel.ts'
 
-export const householdMember = z.object({ id: did, name: z.string().nullable() })
+export const householdMember = z.object({
+  id: did,
+  name: z.string().nullable(),
+  locked: z.literal(true).optional().describe('Since a restore, the person has not signed in with their recovery sheet.'),
+  notBackedUp: z.literal(true).optional().describe('The account is newer than the last backup.'),
+})
+export const serverFolder = z.object({ path: z.string(), owner: z.string().describe('UID:GID.') })
 export type HouseholdMember = z.output<typeof householdMember>
 export const serverWebAddress = z.object({ url: z.string(), level: z.enum(addressLevels), reachability })
 export type ServerWebAddress = z.output<typeof serverWebAddress>
@@ -30,6 +36,9 @@ const homeServer = z.object({
   version: z.string(),
   lastSynced: time.nullable().describe('When this node last synced with it over a connection.'),
   lastBackup: time.nullable(),
+  missing: count.nullable().describe('The changes and library parts that either side lacks. Null while that is not known.'),
+  authority: z.string().nullable().describe('As in `nodes.list`.'),
+  folder: serverFolder.nullable().describe('Its folder on the NAS, if its Compose file names that. Null without `admin`.'),
   problems: z.array(listedProblem).describe('As it last reported them. Empty for a caller without `admin`.'),
   needsAuthorization: z.boolean().describe('The computer that added it is revoked, so friends refuse what it sends.'),
   people: z.array(householdMember).describe('Its other accounts, as it last reported them. Empty for a caller without `admin`.'),
@@ -93,6 +102,16 @@ export const servers = defineMethods({
     output: z.object({ web: serverWebAddress.nullable() }),
     errors: ['not-found', 'conflict', 'peer-unreachable'],
   },
+  'servers.back-up': {
+    http: 'POST /api/v1/servers/{device}/backups',
+    summary: 'Syncs with a home server, and has it make a backup.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ device: did }),
+    output: z.object({ done: z.boolean().describe('False if it is still running. `servers.list` then shows the result.') }),
+    errors: ['not-found', 'conflict', 'peer-unreachable', 'storage-full'],
+  },
   'servers.manage': {
     http: 'POST /api/v1/servers/manage',
     summary: 'On a home server: runs a step of pairing or of another `servers` method. Only for a computer that may add devices.',
@@ -102,7 +121,7 @@ export const servers = defineMethods({
     capability: 'share',
     reads: 'everything',
     input: z.strictObject({
-      action: z.enum([...serverPairingMethods, 'new-key', 'use-key', 'add-person', 'set-address']),
+      action: z.enum([...serverPairingMethods, 'new-key', 'use-key', 'add-person', 'set-address', 'back-up']),
       input: z.string().max(8000).describe('The method’s input as JSON. For `use-key`, the grant in base64url.'),
     }),
     output: z.object({ result: z.string().describe('JSON.') }),

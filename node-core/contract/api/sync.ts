@@ -88,6 +88,7 @@ const request = z.strictObject({
     .default([])
     .describe('Events that this node lacks, authored or relayed by the caller.'),
   scope: syncScope.optional().describe('Absent: everything.'),
+  lacks: count.optional().describe('The number of chunks and files that the caller lacks. Only after `takesLacks`.'),
   ...times,
 })
 export type SyncRequest = z.output<typeof request>
@@ -108,6 +109,7 @@ export const syncResponse = z.object({
   merkleRoot: bytes(32).describe('A hash of all chain heads. Compare it when `more` is false.'),
   more: z.boolean(),
   lacks: count.optional().describe('The number of chunks and files missing on this node, if checked. Send them with sync.fill.'),
+  takesLacks: z.literal(true).optional().describe('Requests may have `lacks`, which releases up to 0.8.0 refuse.'),
   rejected: z.array(rejected).describe('Rejected changes. All others are durably stored.'),
   ...times,
 })

@@ -9,7 +9,7 @@ import { livePath } from '../../contract/http/live.ts'
 import { newServer, refuseMalformed } from './listener.ts'
 
 const SYNC_ROUTES =
-  /^(POST \/api\/v1\/(auth\/(challenge|session|refresh)|pair\/(claim|progress)|servers\/manage|sync(\/fill|\/parts)?)|GET \/api\/v1\/(account|sync\/heads))(\?|$)/
+  /^(POST \/api\/v1\/(auth\/(challenge|session|refresh)|pair\/(claim|progress|backup-key)|servers\/manage|sync(\/fill|\/parts)?)|GET \/api\/v1\/(account|sync\/heads))(\?|$)/
 
 interface PeerServerDeps {
   readonly route: RequestListener

@@ -204,7 +204,7 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     const others = await delivery.otherComputers(account).catch(ignoreErrors('storage-corrupt'))
     if (followed.length === 0 && !others?.length) return false
     // A node that reads no mail learns of new conversations only by dialling.
-    const isInformed = phase !== 'created' || followed.some(({ lastSynced, trouble }) => lastSynced !== null && !trouble)
+    const isInformed = phase !== 'created' || followed.some(({ lastEqual, trouble }) => lastEqual !== null && !trouble)
     return !isInformed || (await given.lacking(id)) > 0
   }
 

@@ -46,7 +46,7 @@ export interface ComputersDeps {
   scopes: Pick<Scopes, 'contentOf'>
   connectionTo(account: Did, device: Did): Connection
   /** The nodes that this one dials. */
-  followed(account: number): readonly { lastSynced: number | null; trouble: object | null }[]
+  followed(account: number): readonly { lastEqual: number | null; trouble: object | null }[]
   /** The number of imported parts and files that are not copied yet. */
   lacking(account: number): Promise<number>
 }

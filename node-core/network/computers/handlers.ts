@@ -36,6 +36,7 @@ export function computerHandlers(
           instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
+          lacks: await sending.lacks(pair),
           sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }
       })

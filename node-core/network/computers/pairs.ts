@@ -6,6 +6,8 @@ import { createLocks } from '../../util/lock.ts'
 import type { Computer } from '../delivery/index.ts'
 import type { Progress, Wanted } from './update.ts'
 
+type Count = { clock: Progress['events']; lacks: number }
+
 interface PairState {
   /** What the other computer has said that it holds, and what it will hold once the mail has arrived. */
   confirmed: Progress
@@ -22,11 +24,13 @@ interface PairState {
   owed: Wanted
   /** Their bytes since `since`. */
   uploaded: { since: number; bytes: number }
+  /** The last summary to it said that content is missing here, so it gets another when all has arrived. */
+  saidLacking?: boolean
   /** When it must get a summary, even without other news. */
   replyAt?: number | undefined
 
   /** From its latest summary. */
-  heard?: { number: number; time: number; addresses: string[]; isStopping: boolean } | undefined
+  heard?: { number: number; time: number; addresses: string[]; isStopping: boolean; count?: Count | undefined } | undefined
   /** What this computer should hold according to its updates, and how far its shared rows are applied here. */
   announced: Progress
   rows: number

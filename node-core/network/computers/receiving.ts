@@ -54,7 +54,7 @@ export function createReceiving(
 
   async function takeSummary(pair: Pair, number: number, update: Update, summary: Summary): Promise<void> {
     const { account, computer, state, run } = pair
-    const { has, seen, newest, addresses, isStopping } = summary
+    const { has, lacks, seen, newest, addresses, isStopping } = summary
     const { time } = update
     const wasRedated = await log.compareClocks(account, { now: time, newest }, seen)
     // If a repetition has not helped, the events are refused, for example for their date. More mail would not change that.
@@ -62,7 +62,13 @@ export function createReceiving(
     const wasPartlyLost = summary.isBehind && seen >= state.repeated && held !== state.stuckAt
     if (wasPartlyLost) state.stuckAt = held
     const wasLost = time > state.sentAt + IN_TRANSIT_MS
-    state.heard = { number, time: Math.min(time, clock.now()), addresses, isStopping }
+    state.heard = {
+      number,
+      time: Math.min(time, clock.now()),
+      addresses,
+      isStopping,
+      ...(lacks !== undefined && { count: { clock: has.events, lacks } }),
+    }
     state.confirmed = has
     state.sent = wasPartlyLost || wasLost || wasRedated ? has : furthest(state.sent, has)
     state.waiting = covers(has, state.sent) ? undefined : { since: clock.now(), time: state.sentAt, attempts: 1 }

@@ -25,6 +25,8 @@ export interface Sending {
   send(pair: Pair, isStopping: boolean): Promise<number>
   signal(pair: Pair, signal: Uint8Array): Promise<void>
   isUpToDate(pair: Pair): Promise<boolean>
+  /** How many chunks and files the other computer says that it lacks. Null if it has not said, or has not seen all events. */
+  lacks(pair: Pair): Promise<number | null>
 }
 
 const sizeOf = ({ events, rows }: Page): number =>
@@ -105,7 +107,8 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       ? hash('sha256', toCbor([wanted, isBehind && [has.events[computer.device] ?? 0, has.rows]]))
       : undefined
     const [newest, addresses] = [await log.newest(account), await mail.addresses(account)]
-    return { asked, has, isBehind, wanted, newest, addresses, seen: state.heard?.number ?? 0 }
+    const lacks = await deps.lacking(accountOf(account).id)
+    return { asked, has, lacks, isBehind, wanted, newest, addresses, seen: state.heard?.number ?? 0 }
   }
 
   const isGivenUp = ({ state: { waiting } }: Pair): boolean => !!waiting && clock.now() - waiting.since > GIVE_UP_MS
@@ -131,9 +134,11 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     const isQuestion = run.question === 'due'
     const owesReply = state.replyAt !== undefined && (isStopping || state.replyAt <= clock.now())
     const takesLeave = isStopping && run.isListening && home === accountOf(pair.account).device
-    if (hasNews || isQuestion || owesReply || takesLeave || (asked && asked !== state.asked)) {
+    const isComplete = state.saidLacking && described.lacks === 0
+    if (hasNews || isQuestion || owesReply || takesLeave || isComplete || (asked && asked !== state.asked)) {
       await sendChanges(pair, own, { ...described, isStopping, wantsReply: isQuestion })
       state.replyAt = undefined
+      state.saidLacking = described.lacks > 0
       if (isQuestion) run.question = { number: state.number, time: clock.now() }
       if (takesLeave) run.isListening = false
     }
@@ -148,6 +153,14 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       return content.canSend(pair) ? 0 : Math.min(repeatAt(pair), pair.state.replyAt ?? Infinity)
     },
     signal: (pair, signal) => pairs.change(pair, () => upload(pair, { signal, base: NOTHING, end: NOTHING })),
+    async lacks({ account, computer, state: { heard } }) {
+      const own = { events: await log.clock(account), rows: 0 }
+      const { counts } = deps.connectionTo(account, computer.device)
+      const said = counts.length > 0 || !heard?.count ? counts : [heard.count]
+      if (said.some(({ clock, lacks }) => lacks === 0 && covers({ events: clock, rows: 0 }, own))) return 0
+      const lacking = said.flatMap(({ lacks }) => lacks || [])
+      return lacking.length > 0 ? Math.min(...lacking) : null
+    },
     async isUpToDate(pair) {
       const own = await ownProgress(pair)
       return covers(knownOf(pair, own), own)

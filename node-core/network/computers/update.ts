@@ -35,6 +35,8 @@ const summary = z.object({
   seen: time,
   /** The time of its newest event. Releases up to 0.7.0 leave it out. */
   newest: time.optional(),
+  /** The number of chunks and files that it lacks. Releases up to 0.8.0 leave it out. */
+  lacks: count.optional(),
   /** It knows of changes that did not arrive. */
   isBehind: z.boolean(),
   wanted,

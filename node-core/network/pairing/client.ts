@@ -1,6 +1,7 @@
 /** The new computer's side of a pairing by mail. It carries the usual pairing and sync requests, so their checks are unchanged. */
 import { addAbortListener } from 'node:events'
 import { decode, encode } from '@ipld/dag-cbor'
+import type { SignedEvent } from '../../contract/api/sync.ts'
 import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { PeerAddress } from '../../ports/peer-transport.ts'
 import { hexOf } from '../../util/bytes.ts'
@@ -107,7 +108,7 @@ export async function openMailChannel(
       post: (path, json, signal) => ask({ path, token: null, body: Buffer.from(json) }, signal),
       transport: (token) => ({
         async ask(path, given, signal) {
-          const body = given && path === paths.exchange ? withoutImports(given) : given
+          const body = given && path === paths.exchange ? withoutImports(given, link.restore === true) : given
           const present = await token()
           const answer = await ask({ path, body, token: present }, signal)
           return answer.status === 401 ? await ask({ path, body, token: await token(present) }, signal) : answer
@@ -123,6 +124,23 @@ export async function openMailChannel(
   }
 }
 
-/** An empty scope leaves out imported content. Changes that do not fit in a mail wait for ordinary sync. */
-const withoutImports = (exchange: Uint8Array): Uint8Array =>
-  encode({ ...decode<object>(exchange), scope: {}, ...(exchange.length > PIECE_BYTES && { changes: [] }) })
+/**
+ * An empty scope leaves out imported content. Changes that do not fit in a mail wait for ordinary sync. A restored server cannot
+ * wait, because its first event depends on all that it holds.
+ */
+function withoutImports(exchange: Uint8Array, mustSendAll: boolean): Uint8Array {
+  const request = { ...decode<{ changes: SignedEvent[] }>(exchange), scope: {} }
+  if (exchange.length <= PIECE_BYTES) return encode(request)
+  return encode({ ...request, changes: mustSendAll ? fitting(request.changes) : [] })
+}
+
+/** The first events that fit in a mail. The chunks of a single larger one follow with ordinary sync. */
+function fitting(events: readonly SignedEvent[]): SignedEvent[] {
+  let room = PIECE_BYTES / 2
+  const end = events.findIndex((event) => {
+    room -= encode(event).length
+    return room < 0
+  })
+  if (end !== 0) return events.slice(0, end < 0 ? undefined : end)
+  return events.slice(0, 1).map((event) => ({ ...event, chunks: event.chunks.map(() => null) }))
+}

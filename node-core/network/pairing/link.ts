@@ -18,12 +18,15 @@ export interface ComputerLink {
   /** Whether the user chose the relays. */
   readonly named: boolean
   readonly expires: number
+  /** It restores a home server from its backups. */
+  readonly restore?: true
 }
 
-const VERSION = 1
+/** Releases up to 0.8.0 refuse the second, with which they would start an empty server. */
+const VERSIONS = { join: 1, restore: 2 } as const
 const CHECKSUM_BYTES = 4
 const fields = z.tuple([
-  z.literal(VERSION),
+  z.enum(VERSIONS),
   bytesOf(32),
   bytesOf(32),
   bytesOf(32),
@@ -33,8 +36,9 @@ const fields = z.tuple([
 ])
 const checksumOf = (body: Uint8Array): Buffer => hash('sha256', body, 'buffer').subarray(0, CHECKSUM_BYTES)
 
-export function formatComputerLink({ secret, key, mail, named, expires }: ComputerLink): string {
-  const body = encode([VERSION, Buffer.from(secret, 'base64url'), key, mail.key, mail.addresses.slice(0, 2), named, expires])
+export function formatComputerLink({ secret, key, mail, named, expires, restore }: ComputerLink): string {
+  const version = restore ? VERSIONS.restore : VERSIONS.join
+  const body = encode([version, Buffer.from(secret, 'base64url'), key, mail.key, mail.addresses.slice(0, 2), named, expires])
   return COMPUTER_LINK + Buffer.concat([body, checksumOf(body)]).toString('base64url')
 }
 
@@ -49,8 +53,15 @@ export function parseComputerLink(text: string): ComputerLink {
     if (!checksumOf(body).equals(bytes.subarray(-CHECKSUM_BYTES))) continue
     const { data } = fields.safeParse(attempt(() => decode(body)))
     if (!data) throw new VivimError('bad-request', 'This version of VIVIM cannot read that link. Update it, and try again.')
-    const [, secret, key, mailKey, addresses, named, expires] = data
-    return { secret: Buffer.from(secret).toString('base64url'), key, mail: { key: mailKey, addresses }, named, expires }
+    const [version, secret, key, mailKey, addresses, named, expires] = data
+    return {
+      secret: Buffer.from(secret).toString('base64url'),
+      key,
+      mail: { key: mailKey, addresses },
+      named,
+      expires,
+      ...(version === VERSIONS.restore && { restore: true }),
+    }
   }
   throw new VivimError('bad-request', 'The pairing link is incomplete or damaged. Copy it again on the other computer.')
 }

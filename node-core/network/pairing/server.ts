@@ -39,7 +39,7 @@ const DECISION_POLL_MS = 100
 interface ServerDeps {
   readonly delivery: Pick<TransportHost, 'card' | 'isHome'>
   readonly mail: Pick<Mail, 'introduce' | 'onIntroduction' | 'status'>
-  readonly pairings: Pick<Pairings, 'extend' | 'find' | 'progress' | 'withdraw'>
+  readonly pairings: Pick<Pairings, 'extend' | 'find' | 'forgetBackupKey' | 'progress' | 'withdraw'>
   /** This node's HTTP server. */
   readonly own: PeerAddress
   details(account: Did): Promise<Details>
@@ -100,7 +100,10 @@ export function createPairingServer(
     if (path === paths.claim && !request.isNew) await onRejoining(account)
     if (device && request.isNew) await onCopying(account, device)
     const events = path === paths.exchange ? clockIn(request) : undefined
-    if (device && events?.[device]) await onCopied(account, device, events)
+    if (device && events?.[device]) {
+      pairings.forgetBackupKey(account, secret)
+      await onCopied(account, device, events)
+    }
     return path === paths.claim ? { ...answer, details: await details(account) } : answer
   }
 
@@ -134,7 +137,9 @@ export function createPairingServer(
     async linkFor(account, secret, expires) {
       const { state, named } = mail.status(account)
       const mailboxes = state === 'ready' && (await delivery.isHome(account)) ? (await delivery.card(account)).mail : undefined
-      return mailboxes ? formatComputerLink({ secret, key: keysOf(account).publicKey, mail: mailboxes, named, expires }) : null
+      const link = { secret, key: keysOf(account).publicKey, named, expires }
+      const isRestore = pairings.find(account, secret)?.restore
+      return mailboxes ? formatComputerLink({ ...link, mail: mailboxes, ...(isRestore && { restore: true }) }) : null
     },
   }
 }

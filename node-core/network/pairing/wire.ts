@@ -17,6 +17,7 @@ export const bytesOf = (length?: number) =>
 export const paths = {
   claim: addressOf(pairings['pairings.claim']).path,
   progress: addressOf(pairings['pairings.progress']).path,
+  backupKey: addressOf(pairings['pairings.backup-key']).path,
   withdraw: 'withdraw',
   challenge: addressOf(auth['auth.challenge']).path,
   session: addressOf(auth['auth.session']).path,

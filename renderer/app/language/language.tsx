@@ -1,4 +1,4 @@
-import { type ReactNode, useEffect, useState } from 'react'
+import { createContext, type ReactNode, useContext, useEffect, useState } from 'react'
 import { IntlProvider, useIntl } from 'react-intl'
 import { loadMessages } from '../../messages/index.ts'
 import type { MessageId, Messages } from '../../messages/shape.ts'
@@ -8,8 +8,13 @@ import { directionOf, matchLanguage, regionalOf } from './languages.ts'
 export const chosenLanguage = (language: Preferences['language']) =>
   language === 'system' ? matchLanguage(navigator.languages) : language
 
+/** On a device that is paired with a home server, a message with this prefix replaces the one about “your computer”. */
+const SERVER_PREFIX = 'server.instead.'
+const UsesServer = createContext(false)
+
 /** Loads the message catalogue. Renders nothing until then, to avoid flashing the wrong language. */
-export function LanguageProvider({ language, children }: { language: Preferences['language']; children: ReactNode }) {
+export function LanguageProvider(props: { language: Preferences['language']; usesServer?: boolean; children: ReactNode }) {
+  const { language, usesServer = false, children } = props
   const wanted = chosenLanguage(language)
   const [loaded, setLoaded] = useState<{ locale: string; messages: Messages }>()
 
@@ -30,7 +35,7 @@ export function LanguageProvider({ language, children }: { language: Preferences
   if (!loaded) return null
   return (
     <IntlProvider locale={loaded.locale} messages={loaded.messages}>
-      {children}
+      <UsesServer value={usesServer}>{children}</UsesServer>
     </IntlProvider>
   )
 }
@@ -42,5 +47,9 @@ export type Text = (id: MessageId, values?: Readonly<Record<string, Value>>) => 
 /** Returns the translation function used for all UI text. */
 export function useText(): Text {
   const intl = useIntl()
-  return (id, values) => intl.formatMessage({ id }, values)
+  const usesServer = useContext(UsesServer)
+  return (id, values) => {
+    const instead = (SERVER_PREFIX + id) as MessageId
+    return intl.formatMessage({ id: usesServer && instead in intl.messages ? instead : id }, values)
+  }
 }

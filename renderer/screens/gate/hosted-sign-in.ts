@@ -6,7 +6,7 @@ import { hosting } from '../../../node-core/contract/api/hosting.ts'
 import { pairings } from '../../../node-core/contract/api/pairings.ts'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
 import { fingerprintOf } from '../../../node-core/contract/pairing.ts'
-import { browserName } from '../../app/session/location.ts'
+import { browserName, isPhone } from '../../app/session/location.ts'
 import type { Session } from '../../app/session/session.ts'
 import { type Fetch, requestJson } from '../../client.ts'
 import { makeDeviceKeys } from '../../device/key.ts'
@@ -31,18 +31,22 @@ export async function enter(session: Session, { link }: SignedUp): Promise<void>
 
 /**
  * Pairs this phone, so that it works offline. The link's session may approve devices, so nobody has to compare numbers.
+ * A phone that was paired before stays the same device, and so keeps its unsent changes.
  * A browser that is too old to hold a device key gets an ordinary session.
  */
 export async function enterAsPhone(session: Session, signedUp: SignedUp, { revokesOthers = false } = {}): Promise<void> {
   const { fetch } = session.pairing
-  const keys = await makeDeviceKeys(crypto)
+  const kept = await session.pairing.device.load()
+  const keys = kept && !kept.forked ? kept : await makeDeviceKeys(crypto)
   if (!keys) return await enter(session, signedUp)
   const { accessToken: token } = await requestJson(fetch, auth['auth.link'], { secret: secretIn(signedUp.link) })
   if (revokesOthers)
     for (const { did, kind, state } of (await requestJson(fetch, devices['devices.list'], {}, token)).items)
-      if (kind === 'phone' && state !== 'revoked') await requestJson(fetch, devices['devices.revoke'], { device: did }, token)
+      if (kind === 'phone' && state !== 'revoked' && did !== keys.did)
+        await requestJson(fetch, devices['devices.revoke'], { device: did }, token)
   const { pairing, link } = await requestJson(fetch, pairings['pairings.create'], {}, token)
-  const asked = { keys, name: browserName(navigator.userAgent), kind: 'phone', secret: secretIn(link ?? '') } as const
+  const kind = isPhone(navigator.userAgent) ? 'phone' : 'browser'
+  const asked = { keys, name: kept?.name ?? browserName(navigator.userAgent), kind, secret: secretIn(link ?? '') } as const
   const { claimed } = await claim(session.pairing, asked)
   if (!claimed) throw new VivimError('pairing-invalid')
   await requestJson(

@@ -11,6 +11,7 @@ import type { Session } from '../../app/session/session.ts'
 import { requestJson } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { MAX_SHEET_LENGTH, SheetFile } from '../../components/forms/sheet-file.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
 import { Option } from '../pair/option.tsx'
@@ -19,24 +20,23 @@ import { Gate } from './gate.tsx'
 import css from './hosted-entry.module.css'
 import { enter, enterAsPhone, signUp } from './hosted-sign-in.ts'
 
-/** A sheet has a few hundred characters. */
-const MAX_SHEET_LENGTH = 5000
-
 interface Props {
   session: Session
   /** The invite code from the URL. */
   code: string | undefined
+  /** This phone was paired before the server was restored. */
+  isRestored: boolean
   /** Switches to sign-in links and pairing. */
   otherWays(): void
 }
 
-export default function HouseholdEntry({ session, code, otherWays }: Props) {
+export default function HouseholdEntry({ session, code, isRestored, otherWays }: Props) {
   const text = useText()
   const [hasAccount, setHasAccount] = useState(false)
   const isJoining = code !== undefined && !hasAccount
   return (
     <Gate>
-      {isJoining ? <Join session={session} code={code} /> : <SignIn session={session} />}
+      {isJoining ? <Join session={session} code={code} /> : <SignIn session={session} isRestored={isRestored} />}
       <div className={css.others}>
         <Button kind="quiet" onClick={isJoining ? () => setHasAccount(true) : otherWays}>
           {text(isJoining ? 'hosting.have-account' : 'hosting.other-ways')}
@@ -49,9 +49,10 @@ export default function HouseholdEntry({ session, code, otherWays }: Props) {
 /** Enters without the introduction, which is about setting up a computer. */
 function useEnter(session: Session): (signedUp: { link: string }, revokesOthers?: boolean) => Promise<void> {
   const [, prefer] = usePreference()
-  return (signedUp, revokesOthers = false) => {
+  return async (signedUp, revokesOthers = false) => {
     prefer({ welcomed: true })
-    return isPhone(navigator.userAgent) ? enterAsPhone(session, signedUp, { revokesOthers }) : enter(session, signedUp)
+    const isDevice = isPhone(navigator.userAgent) || (await session.pairing.device.load()) !== undefined
+    return isDevice ? enterAsPhone(session, signedUp, { revokesOthers }) : enter(session, signedUp)
   }
 }
 
@@ -100,25 +101,26 @@ function Join({ session, code }: { session: Session; code: string }) {
   )
 }
 
-function SignIn({ session }: { session: Session }) {
+function SignIn({ session, isRestored }: Pick<Props, 'session' | 'isRestored'>) {
   const text = useText()
   const open = useEnter(session)
   const field = useRef<HTMLTextAreaElement>(null)
   const [isLost, setIsLost] = useState(false)
-  async function read(file: File | undefined): Promise<void> {
-    const sheet = await file?.slice(0, MAX_SHEET_LENGTH).text()
-    if (sheet !== undefined && field.current) field.current.value = phraseOnSheet(sheet)
+  function read(words: string): void {
+    if (field.current) field.current.value = words
   }
   async function signIn(form: FormData): Promise<void> {
     const phrase = phraseOnSheet(String(form.get('phrase')))
     await open(await requestJson(session.pairing.fetch, hosting['hosting.recover'], { phrase }), isLost)
   }
   return (
-    <Step title={text('hosting.sign-in')} lead={text('household.sign-in.lead')} submit={text('hosting.sign-in')} action={signIn}>
-      <label>
-        {text('household.sheet.file')}
-        <input type="file" accept=".txt,text/plain" onChange={({ target }) => void read(target.files?.[0])} />
-      </label>
+    <Step
+      title={text('hosting.sign-in')}
+      lead={text(isRestored ? 'household.restored' : 'household.sign-in.lead')}
+      submit={text('hosting.sign-in')}
+      action={signIn}
+    >
+      <SheetFile read={read} />
       <label>
         {text('hosting.phrase')}
         <textarea ref={field} className={fields.field} name="phrase" rows={4} maxLength={MAX_SHEET_LENGTH} {...secret} />

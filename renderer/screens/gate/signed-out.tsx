@@ -27,14 +27,16 @@ export function SignedOut({ why, pair }: Props) {
   const { lost } = useOfflineState()
   const [{ held }] = usePreference()
   const concernsDevice = held || lost.length > 0 || ['other-node', 'forked', 'revoked', 'link-invalid'].includes(why)
-  const shown = chosen ?? (concernsDevice && code === undefined ? 'other' : 'hosted')
+  // A home server becomes another node only by a restore. Its members have no computer to pair with.
+  const isRestored = why === 'other-node' && isHomeServer === true
+  const shown = chosen ?? (concernsDevice && !isRestored && code === undefined ? 'other' : 'hosted')
   if (!session || !hosts || shown === 'other')
     return <WithoutSession why={why} pair={pair} showHosted={hosts ? () => setChosen('hosted') : undefined} />
   if (isHomeServer === undefined) return <Starting />
-  const Entry = isHomeServer ? HouseholdEntry : HostedEntry
+  const entry = { session, code, otherWays: () => setChosen('other') }
   return (
     <Suspense fallback={<Starting />}>
-      <Entry key={code} session={session} code={code} otherWays={() => setChosen('other')} />
+      {isHomeServer ? <HouseholdEntry key={code} {...entry} isRestored={isRestored} /> : <HostedEntry key={code} {...entry} />}
     </Suspense>
   )
 }

@@ -5,8 +5,12 @@ import { pairings } from '../../../contract/api/pairings.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Grant } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { hpkeOpen } from '../../../crypto/hpke.ts'
 import { signFor } from '../../../crypto/signing.ts'
+import { x25519Of } from '../../../crypto/x25519.ts'
+import type { RandomBytes } from '../../../ports/clock.ts'
 import type { PeerAddress } from '../../../ports/peer-transport.ts'
+import { backupKeyBytes } from '../../devices/index.ts'
 import { callPublicMethod } from '../peer-session.ts'
 
 export interface NewDevice {
@@ -60,4 +64,21 @@ export async function awaitConfirmation(
     if (state === 'confirmed' && grant !== undefined) return Uint8Array.from(Buffer.from(grant, 'base64url'))
     await wait(POLL_MS, signal)
   }
+}
+
+/**
+ * Fetches the key of the backups for a confirmed restore. It travels under a key that exists only during this call, so nothing that
+ * this node stores can open a recorded answer. Errors: `pairing-invalid`, peer errors.
+ */
+export async function fetchBackupKey(
+  peer: PeerAddress,
+  { ticket }: Claimed,
+  { deviceKey, random }: { deviceKey: KeyObject; random: RandomBytes },
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  const { privateKey, publicKey } = x25519Of(random(32))
+  const key = textOf(publicKey)
+  const signature = textOf(signFor('pairing', backupKeyBytes(ticket, key), deviceKey))
+  const { sealed } = await callPublicMethod(peer, pairings['pairings.backup-key'], { ticket, key, signature }, signal)
+  return await hpkeOpen('pairing', ticket, Buffer.from(sealed, 'base64url'), privateKey)
 }

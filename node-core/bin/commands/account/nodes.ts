@@ -199,9 +199,10 @@ const list = command({
   },
 })
 
-function lineOf({ id, url, state, lastSynced, behind, trouble }: OtherNode): string {
+function lineOf({ id, url, state, lastSynced, behind, lacking: parts, trouble }: OtherNode): string {
   const synced = lastSynced === null ? 'never synced' : `synced at ${formatDateTime(lastSynced)}`
-  const lacking = behind && behind.here + behind.there > 0 ? `  missing: ${behind.here} here, ${behind.there} there` : ''
+  const [here, there] = [(behind?.here ?? 0) + (parts?.here ?? 0), (behind?.there ?? 0) + (parts?.there ?? 0)]
+  const lacking = here + there > 0 ? `  missing: ${here} here, ${there} there` : ''
   const wrong = trouble ? `  since ${formatDateTime(trouble.since)}: ${oneLine(trouble.text)}` : ''
   return `${id}  ${state.padEnd(8)}  ${synced}  ${url}${lacking}${wrong}`
 }

@@ -66,6 +66,7 @@ const list = command({
         terminal.print(
           `${oneLine(name)}  ${address}  ${oneLine(version)}  synced ${when(lastSynced)}  backup ${when(lastBackup)}`,
         )
+        if (server.missing) terminal.print(`  Still to copy: ${server.missing}`)
         if (server.web)
           terminal.print(`  Web address: ${oneLine(server.web.url)} (${server.web.level}, ${server.web.reachability})`)
         if (server.people.length > 0) terminal.print(`  Other accounts: ${namesOn(server)}`)

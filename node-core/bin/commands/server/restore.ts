@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { storeParts } from '../../../account/backup/members.ts'
 import { isFolder, pathExists } from '../../../adapters/optional-file.ts'
 import type { Restored } from '../../../app/restore/restore.ts'
+import { changeSettings } from '../../../config/change-settings.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
 import { BACKUP_FOLDER } from '../../../contract/api/backups.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
@@ -113,8 +114,9 @@ async function restore(
 ): Promise<Restored> {
   const { terminal, signal } = context
   const config = context.config()
+  const isUnattended = setsUp || config.homeServer !== undefined
   // Recovering may set a key file aside, which the present library needs. A typed passphrase would keep agents out.
-  const wishes = merges ? {} : { recovering: true, generate: setsUp, unattended: setsUp }
+  const wishes = merges ? {} : { recovering: true, generate: isUnattended, unattended: isUnattended }
   const { keychain, remember } = await context.keychain(config, wishes)
   const { restoreBackup } = await import('../../../app/restore/restore.ts')
   const { stageRestore } = await import('../../../app/restore/restore-in-place.ts')
@@ -134,6 +136,8 @@ async function restore(
     const restored = await (merges ? stageRestore(parts, source, true) : restoreBackup(source, parts))
     if (!restored) throw new VivimError('internal')
     await remember()
+    // The link in a home server's Compose file was used by the server that made the backup.
+    if (config.homeServer !== undefined) await changeSettings(config.dataDirectory, { join: config.join })
     return restored
   } finally {
     progress.end()

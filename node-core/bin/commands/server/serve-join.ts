@@ -1,13 +1,17 @@
 /**
  * `vivim serve --join LINK`: joins an account before the node starts. A home server has no terminal, so it shows each step on a page.
- * Invariants: an empty data directory never gets an account of its own, and a link that has worked is not tried again.
+ * Invariants: an empty data directory never gets an account of its own, and a link that has worked is not tried again. A home
+ * server that has backups never starts empty.
  */
 import { once } from 'node:events'
 import { chmod, mkdir, mkdtemp, rmdir } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join, relative, sep } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { setStoreAside } from '../../../account/backup/staged-restore.ts'
+import { pathExists } from '../../../adapters/optional-file.ts'
 import { changeSettings } from '../../../config/change-settings.ts'
 import { type Config, readSettings } from '../../../config/config.ts'
+import { attempt } from '../../../contract/attempt.ts'
 import { MINUTE } from '../../../contract/durations.ts'
 import { ignoreErrors, isVivimError, throwIfCancelled, toProblem, VivimError } from '../../../contract/errors.ts'
 import { isComputerLink } from '../../../contract/pairing.ts'
@@ -18,6 +22,7 @@ import type { Context } from '../../cli/context.ts'
 import { hasAccount, joinAccount } from '../../cli/join-account.ts'
 import { openLog } from '../../cli/log.ts'
 import { inProcessClient } from '../../client/in-process.ts'
+import { backupsStamp, hasLostKey } from './lost-data.ts'
 
 /** The laptop may sleep for hours. A request waits in its mailbox, so repeating it often would only fill that. */
 const SILENCES_MS = [0.25, 0.5, 1, 2, 5, 15, 30, 60].map((minutes) => minutes * MINUTE)
@@ -29,8 +34,12 @@ type Show = (step: JoinStep, detail?: string) => void
 export async function joinBeforeServing(context: Context, config: Config, generate: boolean): Promise<void> {
   const { terminal, signal } = context
   const { dataDirectory, homeServer, homeServerBackups, join: link } = config
-  const isJoined = async (): Promise<boolean> =>
-    (await hasAccount(dataDirectory)) && (link === undefined || link === readSettings(dataDirectory)['join'])
+  const isKeyLost = async (): Promise<boolean> => homeServer !== undefined && (await hasLostKey(context, config))
+  const hasData = async (): Promise<boolean> => (await hasAccount(dataDirectory)) && !(await isKeyLost())
+  const { restore = false, expires = Infinity } = attempt(() => parseComputerLink(link ?? '')) ?? {}
+  // A server that has its data needs no restore, and would only wait in vain for an answer to an expired link.
+  const isNeedless = link === undefined || restore || (homeServer !== undefined && expires < Date.now())
+  const isJoined = async (): Promise<boolean> => (isNeedless || link === readSettings(dataDirectory)['join']) && (await hasData())
   if (!(await firstUnusable(dataDirectory)) && (await isJoined())) return
 
   await using page = homeServer === undefined ? undefined : await listenForJoin(config, openLog(config))
@@ -48,23 +57,42 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   for (;;) {
     const folder = page && (await firstUnusable(dataDirectory, keyFolder, homeServerBackups))
     if (folder) {
-      show('unwritable', `${folder} (UID ${process.getuid?.() ?? '?'})`)
+      show('unwritable', `${await nameOnHost(config, folder)} (UID ${process.getuid?.() ?? '?'})`)
       await pause(RETRY_MS.folder)
       continue
     }
+    const backups = page ? await backupsStamp(homeServerBackups) : ''
+    async function untilBackupsChange(): Promise<void> {
+      while ((await backupsStamp(homeServerBackups)) === backups) await pause(RETRY_MS.folder)
+    }
     try {
       if (await isJoined()) return
-      if (await joinByLink(context, config, generate, show)) break
+      if (restore && !page) throw new VivimError('bad-request', 'That link restores a home server. Add --home-server ADDRESS.')
+      if (restore !== (backups !== '') && !(await hasData())) {
+        show(restore ? 'no-backups' : 'backups', restore ? await nameOnHost(config, homeServerBackups ?? '') : '')
+        await untilBackupsChange()
+        continue
+      }
+      if (restore) await setStoreAside(dataDirectory, `before-restore-${Date.now()}`, await isKeyLost())
+      const outcome = await joinByLink(context, config, { generate, restore }, show)
+      if (outcome === 'joined') break
+      if (outcome === 'spent') await changeSettings(dataDirectory, { join: link })
       return terminal.say('The join link did not work. Starting with the account that this node already has.')
     } catch (error) {
       throwIfCancelled(signal)
       if (!page) throw error
+      if (isVivimError(error, 'backup-damaged', 'backup-incomplete', 'backup-unknown', 'phrase-mismatch')) {
+        const [file] = /[\w-]+\.backup\b/.exec(error.detail ?? '') ?? []
+        show(file ? 'damaged' : 'unopened', file)
+        await untilBackupsChange()
+        continue
+      }
       if (isVivimError(error, 'unavailable', 'peer-unreachable')) {
         show(error.code === 'unavailable' ? 'waiting' : 'offline')
         await pause(RETRY_MS.network)
         continue
       }
-      show(...explain(error))
+      show(...explain(error, restore))
       // A container that exits is restarted, and its page would never be seen.
       await once(signal, 'abort')
       throw new VivimError('cancelled')
@@ -75,9 +103,14 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   if (page) await pause(1500 * REFRESH_SECONDS)
 }
 
-/** False if the link leads nowhere, which must not keep a node from serving the account that it has. */
-async function joinByLink(context: Context, config: Config, generate: boolean, show: Show): Promise<boolean> {
-  const { join: url, homeServer } = config
+/** A link that leads nowhere must not keep a node from serving the account that it has. */
+async function joinByLink(
+  context: Context,
+  config: Config,
+  { generate, restore }: { generate: boolean; restore: boolean },
+  show: Show,
+): Promise<'joined' | 'spent' | 'unanswered'> {
+  const { join: url, homeServer, homeServerBackups: folder } = config
   if (url === undefined) throw new VivimError('pairing-invalid')
   const wishes = { generate, unattended: homeServer !== undefined }
   show('waiting')
@@ -88,8 +121,13 @@ async function joinByLink(context: Context, config: Config, generate: boolean, s
       for await (const { event, data } of node.events('nodes.add', { url, changes: 'bring' }, context.signal))
         if (event === 'confirm') show('confirm', data.fingerprint)
     }
-    const paired = pairAgain().catch(ignoreErrors('already-there'))
-    return (await paired.then(() => true, ignoreErrors('pairing-invalid', 'unavailable', 'peer-unreachable'))) ?? false
+    try {
+      await pairAgain().catch(ignoreErrors('already-there'))
+      return 'joined'
+    } catch (error) {
+      if (!isVivimError(error, 'pairing-invalid', 'unavailable', 'peer-unreachable')) throw error
+      return error.code === 'pairing-invalid' ? 'spent' : 'unanswered'
+    }
   }
   const mayWait = wishes.unattended && isComputerLink(url) && parseComputerLink(url).expires > Date.now()
   await joinAccount(
@@ -99,21 +137,33 @@ async function joinByLink(context: Context, config: Config, generate: boolean, s
     {
       wishes,
       ...(mayWait && { silences: SILENCES_MS }),
+      ...(restore && folder !== undefined && { backups: { folder, onRestoring: () => show('restoring') } }),
       agree: async () => false,
       onFingerprint: (fingerprint) => show('confirm', fingerprint),
       onApproved: () => show('copying'),
       onProgress() {},
     },
   )
-  return true
+  return 'joined'
 }
 
-function explain(error: unknown): Parameters<Show> {
+function explain(error: unknown, isRestore: boolean): Parameters<Show> {
+  if (isRestore && isVivimError(error, 'pairing-invalid', 'forbidden')) return ['backups']
   if (isVivimError(error, 'pairing-invalid')) return ['invalid']
   if (isVivimError(error, 'forbidden')) return ['denied']
   if (isVivimError(error, 'other-account')) return ['other-account']
   const { title, detail } = toProblem(error)
   return ['failed', detail ?? title]
+}
+
+/** A container's folder as the NAS's file manager shows it. One that could not be made stands for its parent. */
+async function nameOnHost({ dataDirectory, homeServerFolder }: Config, folder: string): Promise<string> {
+  const [inner] = relative(dirname(dataDirectory), folder).split(sep)
+  if (!inner || inner === '..') return folder
+  // A Compose file of 0.8.0 has the path only in its list of volumes.
+  const outer = homeServerFolder ?? (dirname(dataDirectory) === '/vivim' ? '[volumes: …:/vivim]' : dirname(dataDirectory))
+  const exists = await pathExists(join(dirname(dataDirectory), inner)).catch(() => false)
+  return exists ? join(outer, inner) : outer
 }
 
 /** The first folder that cannot be written. The data folder must also be this user's own, so that it can be made private. */

@@ -26,7 +26,7 @@ const settled =
   'NOT EXISTS (SELECT 1 FROM projection p WHERE p.account = a.account AND (p.position IS NOT NULL OR p.version = 0))'
 const select = `SELECT a.name, a.sealed, a.pieces FROM blob_awaited a WHERE a.account = ? AND a.name > ? AND ${settled} ORDER BY a.name LIMIT ?`
 const selectOne = `SELECT a.name, a.sealed, a.pieces FROM blob_awaited a WHERE a.account = ? AND a.name = ?`
-const count = 'SELECT count(*) AS count FROM (SELECT 1 FROM blob_awaited WHERE account = ? LIMIT 1000) awaited'
+const count = 'SELECT count(*) AS count FROM (SELECT 1 FROM blob_awaited WHERE account = ? LIMIT 100000) awaited'
 
 export function awaitedFiles({ reader, keysOf, writer }: AwaitedFileDeps): AwaitedFiles {
   return {

@@ -2,6 +2,7 @@ import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { VivimError } from '../../../../node-core/contract/errors.ts'
+import { parseServerAddress } from '../../../../node-core/contract/home-server.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useOffline, useOfflineState } from '../../../app/offline-context.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
@@ -73,7 +74,13 @@ function Warnings({ figures: { away, waiting, social, persisted } }: { figures: 
     <>
       {away && (
         <Notice>
-          <p>{text(server === 'here' ? 'phone.away.server' : 'phone.away')}</p>
+          <p>{text('phone.away')}</p>
+          {/* A browser does not tell a page whether the certificate or the network failed. */}
+          {server === 'here' && parseServerAddress(location.host) && (
+            <p>
+              {text('server.restored.phone')} <a href={`http://${location.host}/`}>{text('server.restored.certificate')}</a>
+            </p>
+          )}
           {server && server !== 'here' && <MovePhone address={server} />}
         </Notice>
       )}

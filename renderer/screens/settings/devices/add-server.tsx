@@ -35,14 +35,18 @@ const exact = { dir: 'ltr', autoCapitalize: 'off', spellCheck: false } as const
 /** A container knows neither the address at which others reach it, nor a folder that outlasts it. */
 export function AskServerAddress(props: {
   known: string
+  knownFolder?: ServerFolder | null | undefined
+  restores: boolean
+  /** Switches to restoring a server that the account does not list. */
+  toRestore: () => void
   next: (address: string, folder: ServerFolder | undefined) => void
   close: () => void
 }) {
-  const { known, next, close } = props
+  const { known, knownFolder, restores, toRestore, next, close } = props
   const text = useText()
   const [typed, setTyped] = useState(known)
-  const [path, setPath] = useState('')
-  const [owner, setOwner] = useState('')
+  const [path, setPath] = useState(knownFolder?.path ?? '')
+  const [owner, setOwner] = useState(knownFolder?.owner ?? '')
   const [usesDocker, setUsesDocker] = useState(true)
   const [isChecked, setChecked] = useState(false)
   const address = parseServerAddress(typed)
@@ -56,9 +60,9 @@ export function AskServerAddress(props: {
         : undefined
   const shownWrong = isChecked ? wrong : undefined
   return (
-    <Modal title={text('server.add')} close={close}>
+    <Modal title={text(restores ? 'server.restore' : 'server.add')} close={close}>
       <form className={fields.form} onSubmit={handleSubmit(() => (address && !wrong ? next(address, folder) : setChecked(true)))}>
-        <p>{text('server.add.why')}</p>
+        <p>{text(restores ? 'server.restore.why' : 'server.add.why')}</p>
         <Field
           label={text('server.address')}
           {...exact}
@@ -78,7 +82,7 @@ export function AskServerAddress(props: {
               value={path}
               onChange={({ target }) => setPath(target.value)}
             />
-            <p className={css.soft}>{text('server.folder.help')}</p>
+            {!restores && <p className={css.soft}>{text('server.folder.help')}</p>}
           </>
         )}
         <Fold title={text('server.more')}>
@@ -104,6 +108,11 @@ export function AskServerAddress(props: {
           </Notice>
         )}
         <div className={dialog.actions}>
+          {!restores && (
+            <Button kind="quiet" onClick={toRestore}>
+              {text('server.restore')}
+            </Button>
+          )}
           <Button onClick={close}>{text('app.cancel')}</Button>
           <Button type="submit" kind="primary">
             {text('server.address.next')}
@@ -141,7 +150,7 @@ export function ServerSetup(props: { pairing: Pairing; address: string; folder: 
           <Copyable name={text('server.build.commands')} content={BUILD_IMAGE} rows={3} />
         </Fold>
       )}
-      <p>{text(folder ? 'server.paste' : 'server.plain.how')}</p>
+      <p>{text(folder ? (pairing.restore ? 'server.restore.paste' : 'server.paste') : 'server.plain.how')}</p>
       {folder ? (
         <Copyable name={text('server.compose')} content={composeFile(address, link, data.image, folder)} rows={6} />
       ) : (

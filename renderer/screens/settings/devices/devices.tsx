@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import type { HomeServer } from '../../../../node-core/contract/api/servers.ts'
 import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { ServerFolder } from '../../../../node-core/contract/home-server.ts'
@@ -43,6 +44,12 @@ import { RevokeDevice } from './revoke-device.tsx'
 import { ServerState } from './server-state.tsx'
 import { SessionsSection } from './sessions.tsx'
 
+/** Asks for a home server's address and folder. `server` is the lost one, if the account lists it. */
+interface ServerQuestion {
+  restore?: true
+  server?: HomeServer
+}
+
 /** Pairing, renaming and revoking devices. */
 export function DevicesSection() {
   const text = useText()
@@ -51,11 +58,12 @@ export function DevicesSection() {
   // Keeps the times in the servers' entries current.
   useHomeServers(true)
   const may = useCapability('admin')
+  const [asked, ask] = useState<ServerQuestion>()
+  const cannotPair = data?.some(({ current, capabilities }) => current && !capabilities.includes('grant'))
   return (
     <Page title={text('settings.devices')}>
       {may && <WaitingChanges />}
-      {may &&
-        (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <CannotPair /> : <AddDevice />)}
+      {may && (cannotPair ? <CannotPair /> : <AddDevice asked={asked} ask={ask} />)}
       <PageSection title={text('devices.list')}>
         {data ? (
           <Entries>
@@ -65,6 +73,7 @@ export function DevicesSection() {
                 device={device}
                 own={session?.device ? device.did === session.device : device.current}
                 may={may}
+                restore={cannotPair ? undefined : (server) => ask({ restore: true, server })}
               />
             ))}
             <DeltaChatPhones may={may} />
@@ -91,13 +100,12 @@ export function DevicesSection() {
 }
 
 /** Starts a pairing, or resumes one that a device has claimed. */
-function AddDevice() {
+function AddDevice({ asked, ask }: { asked: ServerQuestion | undefined; ask: (question: ServerQuestion | undefined) => void }) {
   const text = useText()
   const { data } = usePairings()
   const { data: devices } = useDevices()
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<PairingPlan>()
-  const [asksAddress, setAsksAddress] = useState(false)
   const servers = useHomeServers()
   const isHosted = useIsHostedUser()
   const home = useRead(delivery['delivery.status'], {}, { enabled: servers.length > 0 }).data?.home
@@ -112,8 +120,10 @@ function AddDevice() {
     setShown({ forComputer, via, pending: via ? undefined : open })
   }
   function addServer(homeServer: string, folder: ServerFolder | undefined): void {
-    setAsksAddress(false)
-    setShown({ homeServer, folder, pending: openForServer?.homeServer === homeServer ? openForServer : undefined })
+    const restore = asked?.restore
+    const isSame = openForServer?.homeServer === homeServer && openForServer.restore === restore
+    ask(undefined)
+    setShown({ homeServer, folder, restore, pending: isSame ? openForServer : undefined })
   }
   return (
     <>
@@ -121,7 +131,10 @@ function AddDevice() {
         waiting.map((pairing) => (
           <Notice key={pairing.pairing} kind="warning">
             <p>{text('devices.waiting', { name: pairing.device?.name ?? '' })}</p>
-            <Button kind="quiet" onClick={() => setShown({ pending: pairing, homeServer: pairing.homeServer })}>
+            <Button
+              kind="quiet"
+              onClick={() => setShown({ pending: pairing, homeServer: pairing.homeServer, restore: pairing.restore })}
+            >
               {text('devices.waiting.look')}
             </Button>
           </Notice>
@@ -131,10 +144,17 @@ function AddDevice() {
           {text('devices.add')}
         </Button>
         <Button onClick={() => begin(true)}>{text('nodes.computer.add')}</Button>
-        {servers.length === 0 && !isHosted && <Button onClick={() => setAsksAddress(true)}>{text('server.add')}</Button>}
+        {servers.length === 0 && !isHosted && <Button onClick={() => ask({})}>{text('server.add')}</Button>}
       </Actions>
-      {asksAddress && (
-        <AskServerAddress known={openForServer?.homeServer ?? ''} next={addServer} close={() => setAsksAddress(false)} />
+      {asked && (
+        <AskServerAddress
+          known={asked.server?.address ?? openForServer?.homeServer ?? ''}
+          knownFolder={asked.server?.folder}
+          restores={asked.restore === true}
+          toRestore={() => ask({ restore: true })}
+          next={addServer}
+          close={() => ask(undefined)}
+        />
       )}
       {shown !== undefined && (
         <PairDevice
@@ -152,7 +172,13 @@ function AddDevice() {
   )
 }
 
-export function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: boolean }) {
+export function DeviceEntry(props: {
+  device: Device
+  own: boolean
+  may: boolean
+  restore?: ((server: HomeServer) => void) | undefined
+}) {
+  const { device, own, may, restore } = props
   const text = useText()
   const intl = useIntl()
   const [asking, setAsking] = useState<'rename' | 'revoke' | 'changes'>()
@@ -212,7 +238,7 @@ export function DeviceEntry({ device, own, may }: { device: Device; own: boolean
       <EntryFact>
         {text('devices.number')} <bdi dir="ltr">{fingerprint}</bdi>
       </EntryFact>
-      {server && <ServerState server={server} may={may} />}
+      {server && <ServerState server={server} may={may} restore={restore && (() => restore(server))} />}
       {state === 'forked' && <EntryFact>{text('devices.forked.text')}</EntryFact>}
       {device.needsAuthorization && !server && <EntryFact>{text('devices.added.text')}</EntryFact>}
       {isVivimError(authorize.error, 'keys-missing') ? (

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'react'
 import { useLocation } from 'wouter'
+import { missingOn } from '../../../../node-core/contract/api/nodes.ts'
 import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors.ts'
 import { type Text, useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
@@ -76,9 +77,9 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const [asking, setAsking] = useState(false)
   const sync = useSyncNode()
   const remove = useRemoveNode()
-  const { id, state, behind, lastSynced, trouble, authority } = node
+  const { id, state, behind, lacking, lastSynced, trouble, authority } = node
   const url = nodeName(node, text, useOtherComputers())
-  const inSync = behind === null || behind.here + behind.there === 0
+  const missing = missingOn(node)
   return (
     <Entry
       name={url}
@@ -111,10 +112,12 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           </EntryFact>
         </>
       ) : (
-        inSync && state !== 'trouble' && <span>{text(`nodes.state.${state}`)}</span>
+        !missing && state !== 'trouble' && <span>{text(`nodes.state.${missing === null ? 'starting' : state}`)}</span>
       )}
       {behind !== null && behind.here > 0 && <span>{text('nodes.behind.here', { count: behind.here })}</span>}
       {behind !== null && behind.there > 0 && <span>{text('nodes.behind.there', { count: behind.there })}</span>}
+      {lacking !== null && lacking.here > 0 && <span>{text('nodes.lacking.here', { count: lacking.here })}</span>}
+      {lacking !== null && lacking.there > 0 && <span>{text('nodes.lacking.there', { count: lacking.there })}</span>}
       <EntryFact>
         {lastSynced === null ? (
           text('nodes.synced.never')

@@ -15,6 +15,7 @@ import { SavePhrase, ServerPage, ServerSetup } from './add-server.tsx'
 import { ComputerLink } from './computer-link.tsx'
 import css from './pair-device.module.css'
 import { PairingOptions } from './pairing-options.tsx'
+import { AskSheet } from './restore-server.tsx'
 import { ServerError } from './server-error.tsx'
 import { StayAvailable } from './stay-available.tsx'
 
@@ -26,6 +27,8 @@ export interface PairingPlan {
   homeServer?: string | undefined
   /** Where that server keeps its data. Without it, the dialog offers only the command for a server without Docker. */
   folder?: ServerFolder | undefined
+  /** That server restores itself from its backups. */
+  restore?: true | undefined
   /** The home server that pairs instead of this node. */
   via?: HomeServer | undefined
 }
@@ -40,15 +43,15 @@ export function PairDevice(props: {
   close: () => void
 }) {
   const text = useText()
-  const { pending, forComputer, homeServer, folder, via: server } = props.plan
+  const { pending, forComputer, homeServer, folder, restore, via: server } = props.plan
   const via = server?.id
   const { create, confirm, cancel } = useChangePairing(via)
   const [id, setId] = useState(pending?.pairing)
   const { data, error } = usePairings(id !== undefined, via)
   const [first] = useState(() => create.mutate)
   useEffect(() => {
-    if (id === undefined) first({ via, homeServer }, { onSuccess: ({ pairing }) => setId(pairing) })
-  }, [id, first, via, homeServer])
+    if (id === undefined) first({ via, homeServer, restore }, { onSuccess: ({ pairing }) => setId(pairing) })
+  }, [id, first, via, homeServer, restore])
 
   function startAgain(): void {
     setSeen(false)
@@ -78,20 +81,31 @@ export function PairDevice(props: {
     if (pairing) cancel.mutate(pairing.pairing, { onSuccess: props.close })
   }
   const [full, setFull] = useState<Full>(homeServer ? 'yes' : 'no')
-  const agree = () => {
-    if (pairing) confirm.mutate({ pairing, full: full === 'yes' }, { onSuccess: props.paired })
+  const [asksSheet, setAsksSheet] = useState(false)
+  const approve = (backupKey?: string) => {
+    if (pairing) confirm.mutate({ pairing, full: full === 'yes', backupKey }, { onSuccess: props.paired })
   }
+  const agree = () => (restore ? setAsksSheet(true) : approve())
   const fault = create.error ?? confirm.error ?? cancel.error ?? network.error ?? error
   // Approval is only this side's half. The device may still fail.
   const hasConnected = useDevices(confirm.isSuccess).data?.some(
     (device) => device.did === confirm.data?.did && hasFinishedPairing(device),
   )
   const outcome = hasConnected ? 'paired' : 'approved'
-  const title = homeServer ? 'server.add' : forComputer ? 'nodes.computer.add' : 'devices.add.title'
+  const title = restore ? 'server.restore' : homeServer ? 'server.add' : forComputer ? 'nodes.computer.add' : 'devices.add.title'
   const isComputer = confirm.data !== undefined && canHaveFullAccess(confirm.data.kind)
   const waits = pairing?.device && !confirm.isSuccess
+  if (asksSheet && waits)
+    return (
+      <Modal title={text('server.restore')} close={close}>
+        <AskSheet error={confirm.error} isBusy={confirm.isPending} send={approve} close={close} />
+      </Modal>
+    )
   return (
-    <Modal title={text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : title)} close={close}>
+    <Modal
+      title={text(waits ? 'devices.confirm.title' : confirm.isSuccess && !restore ? `devices.${outcome}.title` : title)}
+      close={close}
+    >
       {server && !waits && !confirm.isSuccess && (
         <p>
           {text('server.via', { name: server.name })}{' '}
@@ -100,7 +114,11 @@ export function PairDevice(props: {
           </Button>
         </p>
       )}
-      {confirm.data ? (
+      {confirm.data && restore && homeServer ? (
+        <p role="status">
+          {text(hasConnected ? 'server.restore.done' : 'server.restore.running')} <ServerPage address={homeServer} />
+        </p>
+      ) : confirm.data ? (
         <>
           <p role="status">
             {text(isComputer ? `nodes.computer.${outcome}` : `devices.${outcome}.text`, { name: confirm.data.name })}

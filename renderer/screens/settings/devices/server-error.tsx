@@ -1,14 +1,16 @@
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { UPDATE_SERVER } from '../../../../node-core/contract/home-server.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 
-/** The usual text of `peer-unreachable` speaks of a friend. */
+/** The usual texts of `peer-unreachable` and `conflict` speak of a friend and of an edit. */
 export function ServerError({ error }: { error: unknown }) {
   const text = useText()
-  if (!isVivimError(error, 'peer-unreachable')) return <ErrorNotice error={error} />
+  const needsUpdate = isVivimError(error, 'conflict') && error.detail === UPDATE_SERVER
+  if (!needsUpdate && !isVivimError(error, 'peer-unreachable')) return <ErrorNotice error={error} />
   return (
     <Notice kind="danger">
-      <p>{text('server.unreachable')}</p>
+      <p>{text(needsUpdate ? 'server.needs-update' : 'server.unreachable')}</p>
     </Notice>
   )
 }

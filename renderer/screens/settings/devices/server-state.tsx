@@ -14,21 +14,27 @@ import { AddPerson } from './add-person.tsx'
 import { ServerError } from './server-error.tsx'
 
 /** The names of the server's other accounts, as a list in a sentence. Empty if there are none. */
-export function usePeopleOn(server: HomeServer | undefined): string {
+export function usePeopleOn(server: HomeServer | undefined, only?: 'locked' | 'notBackedUp'): string {
   const text = useText()
-  return useIntl().formatList(server?.people.map(({ name }) => name ?? text('household.unnamed')) ?? [])
+  const people = server?.people.filter((person) => !only || person[only]) ?? []
+  return useIntl().formatList(people.map(({ name }) => name ?? text('household.unnamed')))
 }
 
 /** The lines that a home server adds to its entry in the list of devices. */
-export function ServerState({ server, may }: { server: HomeServer; may: boolean }) {
+export function ServerState({ server, may, restore }: { server: HomeServer; may: boolean; restore: (() => void) | undefined }) {
   const text = useText()
   const toast = useToast()
   const authorize = useWrite(servers['servers.authorize'], {
     onSuccess: () => toast({ words: text('server.authorized') }),
     onSettled: useCaughtUp(),
   })
-  const { id, name, address, version, here, lastSynced, lastBackup, problems, needsAuthorization, web } = server
+  const backUp = useWrite(servers['servers.back-up'], {
+    onSuccess: ({ done }) => toast({ words: text(done ? 'server.back-up.done' : 'server.back-up.running') }),
+    onSettled: useCaughtUp(),
+  })
+  const { id, name, address, version, here, missing, lastSynced, lastBackup, problems, needsAuthorization, web } = server
   const names = usePeopleOn(server)
+  const [locked, notBackedUp] = [usePeopleOn(server, 'locked'), usePeopleOn(server, 'notBackedUp')]
   const [isAdding, setAdding] = useState(false)
   const webAddress = useWebAddressDialog('links')
   const when = (time: number | null) => (time === null ? text('server.never') : <TimeAgo time={time} />)
@@ -37,6 +43,9 @@ export function ServerState({ server, may }: { server: HomeServer; may: boolean 
       <EntryFact>
         <bdi dir="ltr">{address}</bdi> · {text('server.version', { version })}
       </EntryFact>
+      {missing !== null && (
+        <EntryFact>{missing > 0 ? text('server.copying', { count: missing }) : text('server.whole')}</EntryFact>
+      )}
       <EntryFact>
         {!here && (
           <>
@@ -51,12 +60,28 @@ export function ServerState({ server, may }: { server: HomeServer; may: boolean 
         </EntryFact>
       )}
       {names && <EntryFact>{text('household.people', { names })}</EntryFact>}
-      {may && !here && !needsAuthorization && (
+      {notBackedUp && <EntryFact>{text('household.not-backed-up', { names: notBackedUp })}</EntryFact>}
+      {locked && <EntryFact>{text('household.locked', { names: locked })}</EntryFact>}
+      {locked && server.authority && (
+        <EntryFact>
+          {text('server.certificate')} <bdi dir="ltr">{server.authority}</bdi>
+        </EntryFact>
+      )}
+      {may && !here && (
         <Actions>
-          <Button onClick={() => setAdding(true)}>{text('household.add')}</Button>
-          {webAddress.button(text(web ? 'address.title' : 'address.get'))}
+          {!needsAuthorization && (
+            <>
+              <Button onClick={() => setAdding(true)}>{text('household.add')}</Button>
+              {webAddress.button(text(web ? 'address.title' : 'address.get'))}
+              <Button disabled={backUp.isPending} onClick={() => backUp.mutate({ device: id })}>
+                {text('server.back-up')}
+              </Button>
+            </>
+          )}
+          {restore && missing === null && <Button onClick={restore}>{text('server.restore')}</Button>}
         </Actions>
       )}
+      {backUp.error && <ServerError error={backUp.error} />}
       {isAdding && <AddPerson server={server} close={() => setAdding(false)} />}
       {webAddress.dialog}
       {problems.length > 0 && (
