@@ -18,8 +18,8 @@ packages="$packages snac2 dnsmasq-base curl openssl"
 packages="$packages nftables coturn miniupnpd-nftables"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
-# A reverse proxy, and the tools that build the container image.
-packages="$packages nginx buildah debootstrap"
+# A reverse proxy, the tools that build the container image, and what Docker's networks need.
+packages="$packages nginx buildah debootstrap iptables"
 # A forward proxy. This package has the program alone, without a service.
 packages="$packages tinyproxy-bin"
 # Mail relays, and what installs Delta Chat's core.
@@ -89,6 +89,19 @@ pbincli() {
   rm -rf "$download"
 }
 
+# Debian's Docker engine. It is only unpacked, because its packages would start system-wide daemons.
+docker_engine() {
+  folder=/opt/vivim-tools/docker/bin
+  if [ -x "$folder/dockerd" ] || command -v dockerd >/dev/null; then return; fi
+  download=$(mktemp -d)
+  $as_root apt-get update -q
+  (cd "$download" && apt-get download -q docker.io containerd runc tini)
+  for deb in "$download"/*.deb; do dpkg -x "$deb" "$download/root"; done
+  $as_root mkdir -p "$folder"
+  $as_root cp -L "$download"/root/usr/bin/* "$download"/root/usr/sbin/docker* "$folder"
+  rm -rf "$download"
+}
+
 # The real agent programs, for the release suite's group `agents`.
 if [ "${1:-}" = agents ]; then
   $as_root env "PATH=$PATH" npm install --global --prefix /opt/vivim-tools/agents \
@@ -103,6 +116,7 @@ if [ -z "$missing" ]; then
   echo 'All system packages for the tests are installed.'
   delta_chat_core
   pbincli
+  docker_engine
   model name-model dslim
   model search-model ibm-granite
   exit 0
@@ -136,5 +150,6 @@ if [ -d /run/systemd/system ]; then
 fi
 delta_chat_core
 pbincli
+docker_engine
 model name-model dslim
 model search-model ibm-granite

@@ -3,18 +3,7 @@
  * network namespace. It needs root, Debian's mirror and the npm registry, but no container engine or image registry.
  */
 import { execFile } from 'node:child_process'
-import {
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chownSync, mkdirSync, readlinkSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
@@ -22,12 +11,11 @@ import { attempt } from '../../node-core/contract/attempt.ts'
 import { createService, programPath } from '../../resources/cluster/service.ts'
 import { packHeadless } from '../../resources/package/headless.mjs'
 import { testFolder } from '../kit/cleanup.ts'
+import { debianBase } from '../kit/nodes/docker-images.ts'
 import { leaveOut, requiresPrograms } from '../kit/requires.ts'
 
 const USER = 10_001
 const deploy = join(import.meta.dirname, '../../resources/deploy')
-/** Kept between runs, because it takes minutes to make. */
-const base = join(tmpdir(), 'vivim-image-base')
 
 interface ComposeService {
   command: string[] | null
@@ -44,12 +32,7 @@ async function run([program = '', ...args]: readonly string[], variables: Record
 }
 
 async function buildImage(folder: string, buildah: readonly string[]): Promise<void> {
-  if (!existsSync(base)) {
-    rmSync(`${base}.part`, { recursive: true, force: true })
-    await run(['debootstrap', '--variant=minbase', 'bookworm', `${base}.part`])
-    renameSync(`${base}.part`, base)
-  }
-  expect(statSync(base).uid, 'the owner of the base').toBe(0)
+  const base = await debianBase()
   const container = await run([...buildah, 'from', 'scratch'])
   const root = await run([...buildah, 'mount', container])
   await run(['cp', '-a', `${base}/.`, root])

@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createBrotliDecompress } from 'node:zlib'
-import type { Browser, BrowserContext, BrowserType, LaunchOptions } from 'playwright-core'
+import type { Browser, BrowserContext, BrowserContextOptions, BrowserType, LaunchOptions } from 'playwright-core'
 import { soak } from '../soak.ts'
 import { windowedBrowser } from './windowed.ts'
 
@@ -80,13 +80,27 @@ export async function launchChromiumWithProfile(folder: string): Promise<Browser
 }
 
 /** Launches a browser whose command line is wrapped by `place`, through a script in `folder`, which is also its home. */
-export async function launchChromiumAt(folder: string, place: (line: readonly string[]) => string[]): Promise<Browser> {
+export async function launchChromiumAt(folder: string, place: Place): Promise<Browser> {
+  return longPoll(await (await chromium()).launch(await placedOptions(folder, place)))
+}
+
+/** Like `launchChromiumAt`, with a profile in `folder` that outlasts the browser. */
+export async function launchProfileAt(folder: string, place: Place, options: BrowserContextOptions): Promise<BrowserContext> {
+  const ofContext: BrowserContextOptions = { reducedMotion, ...options }
+  const all = { ...(await placedOptions(folder, place)), ...ofContext }
+  const context = await (await chromium()).launchPersistentContext(join(folder, 'profile'), all)
+  context.setDefaultTimeout(timeoutMs)
+  return context
+}
+
+type Place = (line: readonly string[]) => string[]
+async function placedOptions(folder: string, place: Place) {
   const { executablePath, ...rest } = await launchOptions()
   if (executablePath === undefined) throw new Error('no packaged Chromium')
   const script = join(folder, 'chromium.sh')
   const words = place([executablePath]).map((word) => `'${word.replaceAll("'", `'\\''`)}'`)
   await writeFile(script, `#!/bin/sh\nexec ${words.join(' ')} "$@"\n`, { mode: 0o755 })
-  return longPoll(await (await chromium()).launch({ ...rest, executablePath: script, env: { ...process.env, HOME: folder } }))
+  return { ...rest, executablePath: script, env: { ...process.env, HOME: folder } }
 }
 
 /**

@@ -1,15 +1,16 @@
 /** A phone on the second machine of a test network: a phone-sized browser with its own certificate store. */
 import { spawnSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
+import type { Page } from 'playwright-core'
 import type { Network } from '../network/network.ts'
-import { launchChromiumAt } from './chromium.ts'
+import { launchChromiumAt, launchProfileAt } from './chromium.ts'
 
 export interface NetworkPhone extends AsyncDisposable {
-  /** Opens a URL in a browser that has no state but its certificates. */
+  /** Opens a URL in a browser that has no state but its certificates, unless the phone `remembers`. */
   open(url: string): Promise<Page>
   /** Installs the certificate that the page offers, as a user would, and returns its fingerprint. Closes all pages. */
   trust(page: Page): Promise<string>
@@ -23,13 +24,14 @@ const handset = {
   userAgent: 'Mozilla/5.0 (Linux; Android 15) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36',
 }
 
-export async function newNetworkPhone(network: Pick<Network, 'at'>): Promise<NetworkPhone> {
+export async function newNetworkPhone(network: Pick<Network, 'at'>, { remembers = false } = {}): Promise<NetworkPhone> {
   const home = await mkdtemp(join(tmpdir(), 'vivim-phone-'))
-  const launch = () => launchChromiumAt(home, (line) => network.at('phone', line))
-  let browser: Browser = await launch()
+  const place = (line: readonly string[]) => network.at('phone', line)
+  const launch = () => (remembers ? launchProfileAt(home, place, handset) : launchChromiumAt(home, place))
+  let browser = await launch()
   return {
     async open(url) {
-      const page = await (await browser.newContext(handset)).newPage()
+      const page = await ('newContext' in browser ? await browser.newContext(handset) : browser).newPage()
       await page.goto(url, { waitUntil: 'domcontentloaded' })
       return page
     },
@@ -62,7 +64,8 @@ async function install(home: string, root: string): Promise<string> {
     if (ran.status !== 0) throw new Error(ran.stderr)
     return ran.stdout
   }
-  certutil('-N', '--empty-password')
-  certutil('-A', '-t', 'C,,', '-n', 'vivim', '-i', root)
-  return new X509Certificate(certutil('-L', '-n', 'vivim', '-a')).fingerprint256
+  if (!existsSync(join(store, 'cert9.db'))) certutil('-N', '--empty-password')
+  const { fingerprint256 } = new X509Certificate(await readFile(root))
+  certutil('-A', '-t', 'C,,', '-n', fingerprint256.replaceAll(':', ''), '-i', root)
+  return fingerprint256
 }

@@ -9,12 +9,25 @@ import { type Host, newInternet } from '../network/internet.ts'
 import { newContainer } from './container.ts'
 import { type ProcessNode, userOn } from './process-node.ts'
 
-/** Ada's laptop and Bo are running, and in the circle “Bakers”. The NAS waits for a Compose file. */
+/** A home with a NAS that has no container engine, and waits for a Compose file. */
 export async function newHousehold(cleanup: AsyncDisposableStack) {
+  const all = await newHome(cleanup)
+  const nas = all.home.bridgedHost()
+  const folder = join(all.laptop.machine.folder, 'nas')
+  return {
+    ...all,
+    /** The NAS's address in the home network. */
+    nasAddress: nas.outerAddress,
+    server: cleanup.use(newContainer(nas, folder, (await mailAuthority()).pem, all.variables)),
+  }
+}
+
+/** Ada's laptop and Bo are running, and in the circle “Bakers”. */
+export async function newHome(cleanup: AsyncDisposableStack) {
   const internet = cleanup.use(newInternet())
   const relay = cleanup.use(await mailRelay({ host: internet.publicHost() }))
   const home = internet.home()
-  const [desk, nas] = [home.host(), home.bridgedHost()]
+  const desk = home.host()
   // Nothing listens at the last two addresses.
   const variables = {
     VIVIM_DEFAULT_MAIL_RELAYS: relay.name,
@@ -42,9 +55,9 @@ export async function newHousehold(cleanup: AsyncDisposableStack) {
     await page.goto(url)
     return page
   }
-  async function newPhone() {
+  async function newPhone(options?: { remembers: boolean }) {
     const hand = home.host()
-    return cleanup.use(await newNetworkPhone({ at: (_, line) => hand.place(line) }))
+    return cleanup.use(await newNetworkPhone({ at: (_, line) => hand.place(line) }, options))
   }
   return {
     relay,
@@ -52,9 +65,8 @@ export async function newHousehold(cleanup: AsyncDisposableStack) {
     laptop,
     friend,
     circle,
-    /** The NAS's address in the home network. */
-    nasAddress: nas.outerAddress,
-    server: cleanup.use(newContainer(nas, join(folder, 'nas'), (await mailAuthority()).pem, variables)),
+    /** They replace the public servers. */
+    variables,
     /** A folder on the NAS, which does not exist yet. */
     nasFolder: join(folder, 'apps', 'vivim'),
     newPhone,
