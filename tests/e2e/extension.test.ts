@@ -1,5 +1,5 @@
 /** The built extension in real browsers, against imitations of the five sites. */
-import { mkdir, readFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { chatSites as siteNames } from '../../node-core/contract/capture.ts'
@@ -152,6 +152,31 @@ it('saves the open chat without a click where that is turned on', {
   }
   await browser.options.getByLabel('claude.ai').uncheck()
   await expect.poll(() => browser.options.evaluate('chrome.scripting.getRegisteredContentScripts()'), longPoll).toEqual([])
+})
+
+it('restarts once its folder holds a new version, and goes on saving an open tab', { timeout: 240_000 }, async (context) => {
+  if (!soak) leaveOut(context, '`renderer/extension/save.test.ts` tests the restart without a browser')
+  requiresPrograms(context, 'chromium', 'openssl')
+  await using sites = await chatSites()
+  await using ada = await userOn(await warmMachine(), 'ada')
+  await using browser = await extensionBrowser(ada.machine.folder, ada.origin, sites.proxyPort)
+  const page = await browser.connect()
+  await ada.call('tokens.pair', { name: 'Extension', key: page.url().split('/').at(-1) ?? '' })
+  await page.goto(chatUrls.claude)
+  await browser.saveAutomatically('claude.ai')
+  await expect.poll(() => browser.badge(page), longPoll).toBe('7')
+  // Without Developer mode, Chromium turns an unpacked extension off when it restarts.
+  const settings = await browser.context.newPage()
+  await settings.goto('chrome://extensions')
+  await settings.evaluate('chrome.developerPrivate.updateProfileConfiguration({ inDeveloperMode: true })')
+  await settings.close()
+
+  const manifest = join(ada.machine.folder, 'extension/manifest.json')
+  await writeFile(manifest, JSON.stringify({ ...JSON.parse(await readFile(manifest, 'utf8')), version: '99.0.0' }))
+  sites.state.count = 8
+  await page.evaluate(`document.querySelector('main').insertAdjacentHTML('beforeend', '<p>More</p>')`)
+  await expect.poll(async () => (await ada.call('search.find', { q: '"claude message 7"' })).items, longPoll).toHaveLength(1)
+  expect((await ada.call('sources.list', {})).extension?.version).toBe('99.0.0')
 })
 
 it('pairs the browser extension and captures a conversation in Firefox', { timeout: 240_000 }, async (context) => {

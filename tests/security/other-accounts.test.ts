@@ -47,10 +47,11 @@ const otherFields = new Set(
   changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled
   encryption every expires federate file files fingerprint folder forward from full given handle history host ice id
   include index inferred input ipfs keep key kind lastSeen limit link listed megabytes members mode model name nearest
-  newest next now on online order path paths peer person phrase policy posts prefix project projections projects provider
-  publicKey q quota quote reason recent redact region relation relayOnly relays remotePort requests review revision role
-  rotateDays rule save scope scopes sdp secret seq signature source stakeholders starred status tag tags terms text title
-  tls to tool torOnly type until update url vectorClock verified version visibility wanted warning who within`.split(/\s+/),
+  newest next now on online order path paths peer person phrase pointers policy posts prefix project projections projects
+  provider publicKey q quota quote reason recent redact region relation relayOnly relays remotePort replies requests
+  review revision role rotateDays rule save scope scopes sdp secret seq signature source stakeholders starred status tag
+  tags terms text title tls to tool torOnly type until update url vectorClock verified version visibility wanted warning
+  who whole within`.split(/\s+/),
 )
 
 /** Inputs of each method that takes ids, made of A's. Several where an id can stand in several ways. */

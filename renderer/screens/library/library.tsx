@@ -108,7 +108,7 @@ export function Library({ conversation, page }: { conversation?: string | undefi
               <h1 className="visually-hidden">{text(isOverview ? 'library.home' : 'app.library')}</h1>
             )}
             {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
-            {conversation === undefined && (isOverview || !isNarrow) && <Home />}
+            {conversation === undefined && (isOverview || !isNarrow) && <Home isNarrow={isNarrow} />}
             <Deferred>
               {open ? (
                 <div className={css.reader}>

@@ -45,7 +45,7 @@ export const firstStars = 3
  * The day's page: what waits for the user, then their sessions and chats, the newer first. Beside it is what to come back to.
  * A section that is empty or cannot be loaded is left out.
  */
-export function Home() {
+export function Home({ isNarrow }: { isNarrow: boolean }) {
   const text = useText()
   const intl = useIntl()
   const now = useNow(10 * MINUTE)
@@ -94,6 +94,8 @@ export function Home() {
       <div className={css.columns}>
         <div>
           <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
+          {/* In a narrow window, the second column is far below. */}
+          {isNarrow && <StaleSources now={now} />}
           <Suspense>
             {isSettled && <FromFriends />}
             {isSettled && <WaitingDrafts />}
@@ -106,7 +108,7 @@ export function Home() {
           {areChatsNewer && isSettled && <PastChats now={now} shown={chats} />}
         </div>
         <div>
-          <StaleSources now={now} />
+          {!isNarrow && <StaleSources now={now} />}
           <Section title={text('library.home.continue')} first={3} layout="cards">
             {read.data?.items.slice(0, 3).map((one) => (
               <Link key={one.conversation} href={`/c/${one.conversation}`}>
