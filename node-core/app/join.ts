@@ -9,7 +9,14 @@ import { z } from 'zod'
 import { listDevices } from '../account/devices/listing.ts'
 import { type AccountDeps, openAccounts } from '../account/identity/accounts.ts'
 import { keychainEntryName } from '../account/identity/bundle.ts'
-import { beginJoin, type FreshKeys, finishJoin, freshKeys, unfinishedJoin } from '../account/identity/join-account.ts'
+import {
+  beginJoin,
+  type FreshKeys,
+  finishJoin,
+  freshKeys,
+  type JoinDetails,
+  unfinishedJoin,
+} from '../account/identity/join-account.ts'
 import { createKeyring } from '../account/identity/keyring.ts'
 import { timesOf } from '../account/sync/clocks.ts'
 import { createBackfiller } from '../account/sync/fill.ts'
@@ -43,7 +50,6 @@ import type { Migration, Reader } from '../ports/storage.ts'
 import { joinPeers } from './network/join-peers.ts'
 import { connectLike, copyFiles } from './pairing/first-copy.ts'
 import { reachByMail } from './pairing/target.ts'
-import type { Approval } from './restore/restore-server.ts'
 import { openBlobs, readWholeBlob } from './storage/files.ts'
 import { createWriter } from './workers/writer-core.ts'
 
@@ -57,8 +63,8 @@ export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'rand
   mail?: { network: MailNetwork; settingsIn: string; silences?: readonly number[] }
   /** The directory holds nothing but copies, so a complete one in it is the result. */
   isStaging?: boolean
-  /** The folder from which a home server first restores itself. The directory must hold no store. */
-  backups?: { folder: string; onRestoring(): void }
+  /** For a home server: first fills the directory, which holds no store, from its backups. */
+  restore?(approval: Approval): Promise<void>
   /** The last chance to fail, before the other node counts this one as paired. */
   beforeFinishing?(): Promise<void>
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
@@ -69,6 +75,11 @@ export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'rand
   onApproved?(): void
   /** Receives the number of events downloaded so far. */
   onProgress(events: number): void
+}
+/** What a home server gets when the user confirms its restore. */
+export interface Approval extends Omit<JoinDetails, 'recovery'> {
+  keys: FreshKeys
+  backupKey: Uint8Array
 }
 export interface JoinedAccount {
   did: Did
@@ -108,11 +119,8 @@ export async function joinStore(
     return kept
   }
   async function attempt(): Promise<JoinedAccount | undefined> {
-    if (!parts.backups) return await attemptJoin(directory, request, parts, seed, signal)
-    const approval = await approveRestore(request, parts, seed, signal)
-    parts.backups.onRestoring()
-    const { restoreServer } = await import('./restore/restore-server.ts')
-    await restoreServer({ backups: parts.backups.folder, dataDirectory: directory }, approval, parts, signal)
+    if (!parts.restore) return await attemptJoin(directory, request, parts, seed, signal)
+    await parts.restore(await approveRestore(request, parts, seed, signal))
     // The pairing is confirmed by now.
     return await attemptJoin(directory, request, { ...parts, onFingerprint() {} }, seed, signal)
   }

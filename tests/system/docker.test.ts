@@ -139,7 +139,7 @@ it('keeps its data through an upgrade, after which any user of the NAS can copy 
   await press(page, 'Back up now')
   await page.getByText('Update VIVIM on the home server first').waitFor()
   await nas.up(compose, images.current)
-  await until(async () => (await listed())[0]?.folder?.path === all.nasFolder, patient.timeout)
+  await until(async () => (await listed()).some(({ folder, missing }) => folder !== null && missing === 0), patient.timeout)
   expect(await chatsOnServer()).toBe(CHATS)
   const asUser = { uid: 1026, gid: 100, cwd: all.nasFolder, maxBuffer: 1 << 28 }
   expect(execFileSync('tar', ['-c', 'backups'], asUser).includes('VIVB')).toBe(true)

@@ -7,18 +7,14 @@ import { basename, join } from 'node:path'
 import { backupNames, openChain } from '../../account/backup/chain.ts'
 import { damaged } from '../../account/backup/format.ts'
 import { openBackup } from '../../account/backup/open.ts'
-import { beginJoinInBackup, type FreshKeys, type JoinDetails } from '../../account/identity/join-account.ts'
+import { beginJoinInBackup } from '../../account/identity/join-account.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { Migration } from '../../ports/storage.ts'
 import { restoredLinkStates } from '../../social/reconcile/tables.ts'
+import type { Approval } from '../join.ts'
 import { chainSource, resetMachineState, restoreFrom } from './restore.ts'
-
-export interface Approval extends Omit<JoinDetails, 'recovery'> {
-  keys: FreshKeys
-  backupKey: Uint8Array
-}
 
 /** Errors: those of `restoreBackup`. */
 export async function restoreServer(

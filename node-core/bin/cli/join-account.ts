@@ -8,9 +8,11 @@ import { refuseLostStore, storeState } from '../secrets/lost-store.ts'
 import { readMarker } from '../secrets/marker.ts'
 import type { Context, OpenKeychainOptions } from './context.ts'
 
-interface JoinOptions extends Pick<JoinDeps, 'agree' | 'backups' | 'onApproved' | 'onFingerprint' | 'onProgress'> {
+interface JoinOptions extends Pick<JoinDeps, 'agree' | 'onApproved' | 'onFingerprint' | 'onProgress'> {
   wishes: OpenKeychainOptions
   silences?: readonly number[]
+  /** The folder from which a home server restores itself. */
+  backups?: { folder: string; onRestoring(): void }
 }
 
 /** The marker means that a node has opened this store, so it is complete. */
@@ -22,7 +24,7 @@ export async function joinAccount(
   context: Context,
   config: Config,
   request: { url: string; code: string | undefined },
-  { wishes, silences, ...listeners }: JoinOptions,
+  { wishes, silences, backups, ...listeners }: JoinOptions,
 ): Promise<JoinedAccount | undefined> {
   const { dataDirectory } = config
   const { joinStore } = await import('../../app/join.ts')
@@ -42,6 +44,12 @@ export async function joinAccount(
     device: { name: config.deviceName, kind: config.deviceKind },
     wait: (milliseconds, signal) => setTimeout(milliseconds, undefined, { signal }),
   }
+  if (backups)
+    deps.restore = async (approval) => {
+      backups.onRestoring()
+      const { restoreServer } = await import('../../app/restore/restore-server.ts')
+      await restoreServer({ backups: backups.folder, dataDirectory }, approval, deps, context.signal)
+    }
   const joined = await joinStore(dataDirectory, request, deps, context.signal)
   if (joined) await remember()
   return joined
