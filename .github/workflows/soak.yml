@@ -31,7 +31,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        schedules: [2000 visits, 1000 posts, 1000 chats, 1000 rhythms, 300 life, 100 preferred]
+        schedules: [2000 visits, 1000 posts, 1000 chats, 1000 rhythms, 300 life, 100 preferred, 300 secrecy]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

@@ -64,7 +64,7 @@ export function createFeatureContext(
     keysOf,
     reader,
     onCommit,
-    writer: { append: (...call) => writer.append(...call), execute },
+    writer: { append: (...call) => writer.append(...call), execute, shrink: () => writer.shrink() },
     scheduler: store.scheduler,
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),

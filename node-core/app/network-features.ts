@@ -3,7 +3,7 @@
 import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { Proxies } from '../adapters/web/proxies.ts'
 import type { ScopeOf } from '../contract/scope.ts'
-import { farewellsMigration, lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
+import { farewellsMigration, lastingMigration, periodKeysMigration, streamsMigration } from '../network/delivery/tables.ts'
 import { pickupMigration } from '../network/pickup/tables.ts'
 import { featureList } from './feature-list.ts'
 import type { libraryFeatures } from './library-features.ts'
@@ -57,7 +57,7 @@ export const networkFeatures = featureList<Core>()
   })
   .add('delivery', {
     hosted: ['delivery.status', 'delivery.retry', 'delivery.set-home'],
-    tables: { 18: streamsMigration, 20: lastingMigration, 27: farewellsMigration },
+    tables: { 18: streamsMigration, 20: lastingMigration, 27: farewellsMigration, 28: periodKeysMigration },
     create: async (context, { cluster, outbound }) =>
       (await import('../network/delivery/delivery.ts')).createDelivery(context, cluster.member?.outbound(outbound) ?? outbound),
   })

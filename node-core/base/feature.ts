@@ -66,7 +66,7 @@ export interface FeatureContext {
   readonly changes: Changes
   readonly problems: Problems
   readonly reader: Reader
-  readonly writer: Pick<Writer, 'append' | 'execute'>
+  readonly writer: Pick<Writer, 'append' | 'execute' | 'shrink'>
   /** A blob that no record or conversation refers to is swept a day after it was stored. */
   readonly blobs: Blobs
   readonly pubsub: PubSub

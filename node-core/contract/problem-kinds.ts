@@ -186,6 +186,11 @@ const kinds = {
     action: 'Run “vivim delivery” to see who has not answered.',
     screen: '/settings/status',
   },
+  'mail-awaited': {
+    text: 'Messages from {subject} could not be opened, as happens after a restore. VIVIM has asked for them again.',
+    action: 'They arrive once the sender has opened VIVIM.',
+    screen: '/settings/status',
+  },
   'server-unauthorized': {
     text: 'Friends refuse your home server “{subject}”, because the computer that added it is revoked.',
     action: 'Run “vivim device authorize-server NAME” on your computer.',

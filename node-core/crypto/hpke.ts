@@ -11,7 +11,7 @@ import { x25519Of } from './x25519.ts'
  * `data-key` wraps an account's data key for its recovery key. `backup` wraps a backup's key for each account's recovery
  * key.
  */
-export type HpkePurpose = 'data-key' | 'backup' | 'envelope' | 'mailbox' | 'first-message' | 'invite' | 'pairing'
+export type HpkePurpose = 'data-key' | 'backup' | 'envelope' | 'update' | 'mailbox' | 'first-message' | 'invite' | 'pairing'
 
 const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new InlineHkdfSha256(), aead: new InlineAes256Gcm() })
 /** Bytes of the encapsulated key at the front. */

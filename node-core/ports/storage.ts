@@ -95,11 +95,13 @@ export interface StatementResult {
 }
 
 /**
- * The tables that no copy of the store holds. Ratchet secrets would keep old messages readable, and a restore would reuse their
- * keys. Vectors reveal their text, and the index of posts may still hold a revoked one's words. Both are made again.
+ * The tables that no copy of the store holds. Ratchet secrets and period keys would keep old messages readable, and a restore
+ * would reuse a ratchet's keys. Vectors reveal their text, and the index of posts may still hold a revoked post's words. Both are
+ * made again.
  */
 export const neverCopied: readonly string[] = [
   'mls_session',
+  'period_key',
   'conversation_vector',
   'record_vector',
   'cached_vector',

@@ -40,10 +40,12 @@ export const columns: Record<string, Record<string, Kind>> = {
     urgent: 'number',
     resend: 'number',
     lasting: 'number',
+    lasting_key: 'number',
   },
   delivery_seen: { account: 'number', name: 'once', created: 'number' },
   delivery_contact: { account: 'number', name: 'once', created: 'number', sealed: 'sealed' },
   mls_session: { account: 'number', name: 'once', sealed: 'sealed' },
+  period_key: { account: 'number', name: 'once', expires: 'number', sealed: 'sealed' },
   pickup_waiting: { account: 'number', name: 'once', node: 'random', sealed: 'sealed', created: 'number' },
   delivery_home: { account: 'number', device: 'public' },
   invite_code: {

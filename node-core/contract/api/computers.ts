@@ -35,6 +35,7 @@ export const computers = defineMethods({
           lastHeard: time.nullable().describe('When it wrote its latest mail to this computer.'),
           upToDate: z.boolean().describe('Whether it has confirmed everything but imported content.'),
           lacks: count.nullable().describe('The library parts and files that it says it lacks. 0 only if it holds everything.'),
+          lastingKey: z.literal(true).optional().describe('It runs a release up to 0.8.0, so mail to it has no forward secrecy.'),
           sending: z.array(conversationId).describe('Conversations that were sent to it, and are not confirmed yet.'),
         }),
       ),

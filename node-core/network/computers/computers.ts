@@ -99,7 +99,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     if (isUsed ? listed?.instance === instance && listed.appliesKept : !listed) return
     const former = await context.reader.all<{ device: Did }>('SELECT device FROM delivery_home WHERE account = ?', [id])
     const events = await log.clock(account)
-    await records(account).update((batch) => {
+    await records(account).update(async (batch) => {
+      // The others take a listed computer without period keys for an earlier release.
+      if (isUsed) await delivery.periodKeys.announce(batch, account)
       for (const one of [...former, { device }]) batch.delete(computerRecords, one.device)
       if (isUsed) batch.put(computerRecords, device, { instance, events, appliesKept: true })
     })
@@ -231,7 +233,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     await journal.note(account, kind, key)
     if (!kind.isMinor) changed(account)
   })
-  const receiveUpdate = createReceiving(context, deps, ({ account, computer: { device } }, { signal, summary, time }) => {
+  const receiveUpdate = createReceiving(context, deps, ({ account, computer: { device } }, update) => {
+    if (!update) return changed(account)
+    const { signal, summary, time } = update
     for (const listener of signalListeners) if (signal) listener(account, device, signal, time)
     if (summary && !summary.isStopping && Math.abs(clock.now() - time) < FRESH_MS)
       for (const listener of onlineListeners) listener(account, device)

@@ -36,6 +36,7 @@ export interface ComputersDeps {
     | 'keepHomeRole'
     | 'otherComputers'
     | 'otherNodes'
+    | 'periodKeys'
     | 'revocationNotice'
     | 'revokedNodes'
     | 'takeRevocationNotice'

@@ -8,6 +8,7 @@ import { scoped } from '../../library/conversations/index.ts'
 import { sentConversations } from './content.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Home } from './home.ts'
+import { protectionOf } from './protection.ts'
 import type { Sending } from './sending.ts'
 import { MAX_WANTED } from './update.ts'
 
@@ -21,7 +22,7 @@ interface HandlerDeps extends ExchangeDeps {
 }
 
 export function computerHandlers(
-  { records, blobs, accountOf }: ComputersContext,
+  { records, blobs, accountOf, clock }: ComputersContext,
   { delivery, library, scopes, pairs, preference, home, sending, sendNow, isIncomplete }: HandlerDeps,
 ): Handlers<typeof computers> {
   return {
@@ -37,6 +38,7 @@ export function computerHandlers(
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
           lacks: await sending.lacks(pair),
+          ...((await protectionOf(delivery, pair, clock.now())) === 'lasting' && { lastingKey: true as const }),
           sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }
       })

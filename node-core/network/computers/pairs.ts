@@ -3,7 +3,7 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { Computer } from '../delivery/index.ts'
+import type { Computer, Periods } from '../delivery/index.ts'
 import type { Progress, Wanted } from './update.ts'
 
 type Count = { clock: Progress['events']; lacks: number }
@@ -31,6 +31,8 @@ interface PairState {
 
   /** From its latest summary. */
   heard?: { number: number; time: number; addresses: string[]; isStopping: boolean; count?: Count | undefined } | undefined
+  /** Its public period keys, from its latest update. The log has them too, but an update is readable first. */
+  periods?: { number: number; keys: Periods } | undefined
   /** What this computer should hold according to its updates, and how far its shared rows are applied here. */
   announced: Progress
   rows: number

@@ -7,6 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { OwnNode } from '../delivery/index.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
+import { protectionOf } from './protection.ts'
 import { FRESH_MS, IN_TRANSIT_MS } from './timing.ts'
 import { covers, type Fragment, furthest, type Summary, type Update, unpackUpdate, verifyFragment } from './update.ts'
 
@@ -16,7 +17,8 @@ const CONFIRM_MS = HOUR
 export function createReceiving(
   context: ComputersContext,
   { delivery, log, journal, content, pairs, revokedMail }: ExchangeDeps,
-  onUpdate: (pair: Pair, update: Update) => void,
+  /** `update` is undefined if it could not be read. */
+  onUpdate: (pair: Pair, update: Update | undefined) => void,
 ): (account: Did, signed: Uint8Array) => Promise<void> {
   const { clock } = context
   const startedAt = clock.now()
@@ -31,25 +33,44 @@ export function createReceiving(
   const nameOf = ({ from, number }: Fragment): string => `${from} ${number}`
   const isFresh = ({ time }: Update): boolean => Math.abs(clock.now() - time) < FRESH_MS
 
+  const unpack = async (fragment: Fragment, slices: readonly Uint8Array[]): Promise<Update | undefined> =>
+    await unpackUpdate(fragment, slices, await delivery.periodKeys.held(fragment.account))
+
   /** Undefined until all fragments have arrived. */
-  async function assemble(fragment: Fragment): Promise<Update | undefined> {
+  async function assemble(fragment: Fragment): Promise<Uint8Array[] | undefined> {
     const { account, index, count, bytes } = fragment
-    if (count === 1) return await unpackUpdate([bytes])
+    if (count === 1) return [bytes]
     const update = nameOf(fragment)
     await fragments.put(account, `${update} ${index}`, { update, bytes: new Uint8Array(bytes) })
     if ((await fragments.count(account, { group: update })) < count) return undefined
     const keys = Array.from({ length: count }, (_, at) => `${update} ${at}`)
-    return await unpackUpdate((await fragments.getMany(account, keys)).flatMap((one) => one?.bytes ?? []))
+    return (await fragments.getMany(account, keys)).flatMap((one) => one?.bytes ?? [])
+  }
+  async function discard(fragment: Fragment): Promise<void> {
+    if (fragment.count > 1) await fragments.deleteGroup(fragment.account, nameOf(fragment))
   }
 
   /** Error: `forbidden`. */
-  async function senderOf({ account, from, count, bytes }: Fragment): Promise<OwnNode> {
+  async function senderOf(fragment: Fragment): Promise<OwnNode> {
+    const { account, from, count, bytes } = fragment
     const find = async () => (await delivery.otherNodes(account)).find(({ device }) => device === from)
     // A new or restored computer's grant may be among its events. With this origin, those of revoked devices are refused.
-    if (count === 1 && !(await find())) await log.accept(account, (await unpackUpdate([bytes])).events, 'any')
+    if (count === 1 && !(await find())) await log.accept(account, (await unpack(fragment, [bytes]))?.events ?? [], 'any')
     const sender = await find()
     if (!sender) throw new VivimError('forbidden')
     return sender
+  }
+
+  /** If today's key has changed, the sender could not read the unconfirmed changes, or got only a summary of them. */
+  async function takePeriods(pair: Pair, { number, periods }: Fragment): Promise<void> {
+    const { state } = pair
+    if (!periods || number <= (state.periods?.number ?? 0)) return
+    const now = clock.now()
+    const before = await protectionOf(delivery, pair, now)
+    state.periods = { number, keys: { first: periods.first, keys: new Uint8Array(periods.keys) } }
+    const after = await protectionOf(delivery, pair, now)
+    if (before === 'lasting' || typeof after === 'string') return
+    if (before === 'none' || Buffer.compare(before.key, after.key) !== 0) state.sent = state.confirmed
   }
 
   async function takeSummary(pair: Pair, number: number, update: Update, summary: Summary): Promise<void> {
@@ -84,6 +105,7 @@ export function createReceiving(
   async function apply(pair: Pair, number: number, update: Update): Promise<boolean> {
     const { account, computer, state } = pair
     const { base, end, events, rows, summary } = update
+    await delivery.periodKeys.keep(account, update.secrets)
     state.announced = furthest(state.announced, furthest(base, end))
     if (summary && number > (state.heard?.number ?? 0)) await takeSummary(pair, number, update, summary)
     if (events.length > 0) await log.accept(account, events, computer.device)
@@ -102,19 +124,28 @@ export function createReceiving(
     const fragment = verifyFragment(signed)
     if (fragment.account !== account || fragment.to !== context.accountOf(account).device) throw new VivimError('forbidden')
     if ((await delivery.awaitedNodes(account)).includes(fragment.from)) {
-      const update = await assemble(fragment)
-      if (update && fragment.count > 1) await fragments.deleteGroup(account, nameOf(fragment))
+      const slices = await assemble(fragment)
+      const update = slices && (await unpack(fragment, slices))
+      if (slices) await discard(fragment)
+      if (update) await delivery.periodKeys.keep(account, update.secrets)
       return update && (await revokedMail.take(account, update))
     }
     const sender = await senderOf(fragment)
-    const update = await assemble(fragment)
-    if (!update) return
+    const slices = await assemble(fragment)
+    if (!slices) return
+    const update = await unpack(fragment, slices)
     const listed = (await delivery.otherComputers(account)).find(({ device }) => device === sender.device)
     const pair = await pairs.get(account, listed ?? { ...sender, events: {} })
-    const isApplied = await pairs.change(pair, () => apply(pair, fragment.number, update))
+    const isApplied = await pairs.change(pair, async () => {
+      await takePeriods(pair, fragment)
+      // The sender lacks this computer's period keys, and each reply has them.
+      if (!update) pair.state.replyAt = 0
+      else if (fragment.periods && !fragment.sealed) pair.state.replyAt ??= clock.now() + CONFIRM_MS
+      return update && (await apply(pair, fragment.number, update))
+    })
     onUpdate(pair, update)
     // Mail can overtake mail. This one stays in the mailbox, and is tried again.
-    if (!isApplied && isFresh(update)) throw new VivimError('event-missing-cause')
-    if (fragment.count > 1) await fragments.deleteGroup(account, nameOf(fragment))
+    if (update && !isApplied && isFresh(update)) throw new VivimError('event-missing-cause')
+    await discard(fragment)
   }
 }

@@ -4,9 +4,11 @@ import { hash } from 'node:crypto'
 import { backoff } from '../../contract/backoff.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { parseEnvelope } from '../../log/encoding/envelope.ts'
 import { toCbor } from '../delivery/index.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
+import { type Protection, protectionOf } from './protection.ts'
 import { covers, eventsBeyond, furthest, type Progress, packUpdate, type Summary, type Update } from './update.ts'
 
 /** The longest pause is shorter than relays keep large mail, so a computer that returns finds everything. */
@@ -42,23 +44,38 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     rows: await journal.latest(account),
   })
 
+  const protectionFor = (pair: Pair): Promise<Protection> => protectionOf(delivery, pair, clock.now())
+
   /** A computer also holds the events that it wrote, and what it has reported over a connection. */
   function knownOf({ account, computer: { device }, state }: Pair, own: Progress): Progress {
     const clocks = [{ [device]: own.events[device] ?? 0 }, ...deps.connectionTo(account, device).clocks]
     return clocks.reduce<Progress>((known, events) => furthest(known, { events, rows: 0 }), state.confirmed)
   }
 
+  /** Says how far this computer is, without its changes. A restored computer adds its grant, or the recipient would refuse the mail. */
+  async function withoutChanges(pair: Pair, summary: Summary): Promise<Partial<Update> & Pick<Update, 'base' | 'end'>> {
+    const { account } = pair
+    const own = await ownProgress(pair)
+    const { events } = await log.eventsAfter(account, { ...own.events, [account]: 0, [accountOf(account).device]: 0 })
+    const grants = events.filter(({ envelope }) => parseEnvelope(envelope, { inRun: true }).envelope.type === 'device.granted')
+    return { base: NOTHING, end: own, events: grants, summary: { ...summary, wanted: { parts: [], files: [] } } }
+  }
+
   async function upload(
     { account, computer, state }: Pair,
+    protection: Protection,
     update: Partial<Update> & Pick<Update, 'base' | 'end'>,
   ): Promise<void> {
+    const to = typeof protection === 'object' ? protection : undefined
+    const periods = await delivery.periodKeys.own(account)
+    const secrets = to && update.summary ? await delivery.periodKeys.secretsFrom(account, to.period) : []
     // The update was read before this check, so it cannot hold the keys that follow a revocation.
     if (!(await delivery.otherNodes(account)).some(({ device }) => device === computer.device))
       throw new VivimError('peer-unreachable', 'That computer has lost its access.')
     const { device: from, deviceKey } = accountOf(account)
     state.number = Math.max(clock.now(), state.number + 1)
-    const header = { account, from, to: computer.device, number: state.number }
-    for (const fragment of await packUpdate({ ...update, time: clock.now() }, header, deviceKey))
+    const header = { account, from, to: computer.device, number: state.number, periods }
+    for (const fragment of await packUpdate({ ...update, secrets, time: clock.now() }, header, deviceKey, to?.key))
       await mail.send(account, computer.key, state.heard?.addresses, fragment)
   }
 
@@ -76,24 +93,36 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
   async function sendChanges(pair: Pair, own: Progress, summary: Summary): Promise<void> {
     const { state } = pair
     const isWhole = covers(state.confirmed, state.sent)
+    function noteSent(end: Progress): void {
+      state.sent = furthest(state.sent, end)
+      state.sentAt = clock.now()
+      if (isWhole) state.repeated = state.number
+      if (!covers(state.confirmed, own)) state.waiting ??= { since: clock.now(), time: clock.now(), attempts: 1 }
+    }
+    const protection = await protectionFor(pair)
+    // The changes then count as lost in the mail, and are sent once the computer has answered.
+    if (protection === 'none')
+      return await upload(pair, protection, await withoutChanges(pair, summary)).then(() => noteSent(own))
     for (let page = await firstPage(pair, own); ; page = await pageAfter(pair, state.sent)) {
       const { more, ...changes } = page
       await content.oweFor(pair, page.events)
       const { sent, ...load } = await content.next(pair, ATTACHED_BYTES)
-      await upload(pair, { ...changes, ...load, summary })
+      await upload(pair, protection, { ...changes, ...load, summary })
       await sent()
-      state.sent = furthest(state.sent, page.end)
-      state.sentAt = clock.now()
-      if (isWhole) state.repeated = state.number
-      if (!covers(state.confirmed, own)) state.waiting ??= { since: clock.now(), time: clock.now(), attempts: 1 }
+      noteSent(page.end)
       if (!more) return
     }
   }
 
-  async function sendContent(pair: Pair): Promise<void> {
+  /** Sends one mail of content, and returns whether more waits. */
+  async function sendContent(pair: Pair): Promise<boolean> {
+    const protection = await protectionFor(pair)
+    if (protection === 'none') return false
     const { sent, ...load } = await content.next(pair)
-    if (load.parts.length + load.pieces.length > 0) await upload(pair, { ...load, base: pair.state.sent, end: NOTHING })
+    if (load.parts.length + load.pieces.length > 0)
+      await upload(pair, protection, { ...load, base: pair.state.sent, end: NOTHING })
     await sent()
+    return content.canSend(pair)
   }
 
   /** The summary's part about this computer, and a name for what it asks for, if anything. */
@@ -149,10 +178,9 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     async send(pair, isStopping) {
       await pairs.change(pair, () => sendDue(pair, isStopping))
       // One mail at a time, so that a large file delays no change.
-      if (content.canSend(pair)) await pairs.change(pair, () => sendContent(pair))
-      return content.canSend(pair) ? 0 : Math.min(repeatAt(pair), pair.state.replyAt ?? Infinity)
+      const hasMore = content.canSend(pair) && (await pairs.change(pair, () => sendContent(pair)))
+      return hasMore ? 0 : Math.min(repeatAt(pair), pair.state.replyAt ?? Infinity)
     },
-    signal: (pair, signal) => pairs.change(pair, () => upload(pair, { signal, base: NOTHING, end: NOTHING })),
     async lacks({ account, computer, state: { heard } }) {
       const own = { events: await log.clock(account), rows: 0 }
       const { counts } = deps.connectionTo(account, computer.device)
@@ -161,6 +189,12 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       const lacking = said.flatMap(({ lacks }) => lacks || [])
       return lacking.length > 0 ? Math.min(...lacking) : null
     },
+    signal: (pair, signal) =>
+      pairs.change(pair, async () => {
+        const protection = await protectionFor(pair)
+        if (protection === 'none') throw new VivimError('peer-unreachable', 'That computer has not sent its keys yet.')
+        await upload(pair, protection, { signal, base: NOTHING, end: NOTHING })
+      }),
     async isUpToDate(pair) {
       const own = await ownProgress(pair)
       return covers(knownOf(pair, own), own)

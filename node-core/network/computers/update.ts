@@ -8,7 +8,16 @@ import { PIECE_BYTES, SYNC_CHANGES, signedEvent } from '../../contract/api/sync.
 import { VivimError } from '../../contract/errors.ts'
 import { mailAddress } from '../../contract/mail.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
-import { fromCbor, toCbor } from '../delivery/index.ts'
+import type { X25519KeyPair } from '../../crypto/x25519.ts'
+import {
+  fromCbor,
+  openWithHint,
+  PUBLISHED_PERIODS,
+  periodSecret,
+  periodsSchema,
+  sealWithHint,
+  toCbor,
+} from '../delivery/index.ts'
 
 /** An update with one piece of a file fits one fragment, and a fragment fits one mail. */
 const FRAGMENT_BYTES = PIECE_BYTES + 3072
@@ -58,6 +67,11 @@ const updateSchema = z.object({
   parts: z.array(bytes).default([]),
   pieces: z.array(z.object({ blob: blobId, from: count, size: count, bytes })).default([]),
   signal: bytes.optional(),
+  /** The sender's private period keys. Only an update under a period key has them. */
+  secrets: z
+    .array(periodSecret)
+    .max(4 * PUBLISHED_PERIODS)
+    .default([]),
 })
 export type Update = z.output<typeof updateSchema>
 
@@ -69,24 +83,32 @@ const fragmentSchema = z.object({
   number: time,
   index: count.max(MAX_FRAGMENTS - 1),
   count: count.min(1).max(MAX_FRAGMENTS),
+  /** The sender's public period keys. Releases up to 0.8.0 send none. */
+  periods: periodsSchema.optional().catch(undefined),
+  /** The joined fragments are encrypted to a period key of the recipient. */
+  sealed: z.boolean().optional(),
   bytes,
 })
 export type Fragment = z.infer<typeof fragmentSchema>
 
-/** Returns the signed fragments, one for each mail. */
+const placeOf = ({ account, from, to }: Pick<Fragment, 'account' | 'from' | 'to'>): string => `${account} ${from} ${to}`
+
+/** Returns the signed fragments, one for each mail. `periodKey` is the recipient's. */
 export async function packUpdate(
   update: Partial<Update> & Pick<Update, 'time' | 'base' | 'end'>,
-  header: Pick<Fragment, 'account' | 'from' | 'to' | 'number'>,
+  header: Pick<Fragment, 'account' | 'from' | 'to' | 'number' | 'periods'>,
   key: KeyObject,
+  periodKey?: Uint8Array,
 ): Promise<Uint8Array[]> {
   // Only imported content is compressed. Events mix keys with text that other people chose, and a relay sees the size.
-  const packed = await promisify(deflateRaw)(toCbor(update), {
+  const plain = await promisify(deflateRaw)(toCbor(update), {
     level: update.parts?.length && !update.events?.length && !update.rows?.length ? 6 : 0,
   })
+  const packed = periodKey ? await sealWithHint('update', placeOf(header), plain, periodKey) : plain
   const length = Math.ceil(packed.length / FRAGMENT_BYTES)
   return Array.from({ length }, (_, index) => {
     const slice = packed.subarray(index * FRAGMENT_BYTES, (index + 1) * FRAGMENT_BYTES)
-    const fragment = toCbor({ ...header, index, count: length, bytes: slice })
+    const fragment = toCbor({ ...header, index, count: length, bytes: slice, ...(periodKey && { sealed: true }) })
     return Buffer.concat([signFor('computer-mail', fragment, key), fragment])
   })
 }
@@ -99,10 +121,16 @@ export function verifyFragment(signed: Uint8Array): Fragment {
   return fragment
 }
 
-/** Error: `envelope-invalid`. */
-export async function unpackUpdate(slices: readonly Uint8Array[]): Promise<Update> {
+/** Undefined if the update is encrypted to none of `keys`. Error: `envelope-invalid`. */
+export async function unpackUpdate(
+  fragment: Fragment,
+  slices: readonly Uint8Array[],
+  keys: readonly X25519KeyPair[],
+): Promise<Update | undefined> {
+  const packed = Buffer.concat(slices)
+  const plain = fragment.sealed ? await openWithHint('update', placeOf(fragment), packed, keys) : packed
   const options = { maxOutputLength: (slices.length + 1) * FRAGMENT_BYTES }
-  return fromCbor(updateSchema, await promisify(inflateRaw)(Buffer.concat(slices), options).catch(() => new Uint8Array()))
+  return plain && fromCbor(updateSchema, await promisify(inflateRaw)(plain, options).catch(() => new Uint8Array()))
 }
 
 /** The number of events in `all` that `some` lacks. */

@@ -17,12 +17,15 @@ import type { Contact } from './types.ts'
 import { type Card, compareCards, isDatedAhead, parseCard, revokes, rootCount } from './wire/card.ts'
 import { anyBytes, fromCbor, toCbor, toText } from './wire/encoding.ts'
 import { type ActorId, isDid } from './wire/message.ts'
+import { samePeriods } from './wire/periods.ts'
 
 /** The detail of `proof-invalid` for a signature that was valid until its device was revoked. */
 export const SIGNER_REVOKED = 'The signing device was revoked.'
 
 const MAX_REVOCATIONS = 64
 const SAVE_DELAY_MS = 60_000
+/** The log gets a card again when its keys have moved on by this many periods. Otherwise the saved ones would run out. */
+const PERIODS_BETWEEN_SAVES = 3
 const storedSchema = z.object({ bytes: anyBytes, revoked: z.array(z.string()), misdated: z.boolean().optional() })
 type Stored = z.infer<typeof storedSchema>
 const toStored = ({ bytes, revoked, misdated }: Card): Stored => ({ bytes, revoked: [...revoked], misdated })
@@ -123,7 +126,8 @@ export function createContacts(
 
   async function unsavedCard(account: Did, who: Did): Promise<Card | undefined> {
     const { best, saved } = await read(account, who)
-    return best && !(best.term === saved?.term && sameRevocations(best, saved)) ? best : undefined
+    if (!best || best.term !== saved?.term || !sameRevocations(best, saved)) return best
+    return (best.periods?.first ?? 0) - (saved.periods?.first ?? 0) >= PERIODS_BETWEEN_SAVES ? best : undefined
   }
 
   const putCards = (account: Did, people: readonly Did[]): Promise<void> =>
@@ -172,7 +176,8 @@ export function createContacts(
         if (known && compareCards(card, known) <= 0 && sameRevocations(card, known)) return known
         const best = known ? mergeCards(known, card) : card
         await writeRow(account, best)
-        if (!known || best.term !== known.term || best.prekey?.until !== known.prekey?.until || !sameRevocations(best, known))
+        const hasNewKeys = best.prekey?.until !== known?.prekey?.until || !samePeriods(best.periods, known?.periods)
+        if (!known || best.term !== known.term || hasNewKeys || !sameRevocations(best, known))
           await shareCard(account, card.account)
         // Delayed, so that a contact who keeps changing its card cannot flood the log.
         if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, () => saveChanged(account, card.account))

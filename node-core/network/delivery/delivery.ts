@@ -38,6 +38,7 @@ import { queueStatus, unsentInQueue } from './outbound/status.ts'
 import { withBridgedStates } from './outbound/tracking.ts'
 import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
+import { createPeriodKeys } from './period-keys.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { createRenewals } from './renewals.ts'
 import { createRepair } from './repair.ts'
@@ -102,6 +103,7 @@ export async function createDelivery(
   const bridges: Bridge[] = []
   const carriers: Carrier[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
+  const unreadableListeners: Parameters<Delivery['onUnreadable']>[0][] = []
   const networkListeners: (() => void)[] = []
   const groups = createGroupCheck()
   let tunnel: { origin: string; withProfile: boolean } | undefined
@@ -164,7 +166,9 @@ export async function createDelivery(
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
   const http = deps.createClient(permit)
+  const periodKeys = createPeriodKeys(context)
   const identities = createIdentities(context, {
+    periodKeys,
     addresses,
     prekeyOf: async (account) => prekeyProviders[0]?.(account),
     mailboxesOf: async (account) => transports.find(({ mailboxes }) => mailboxes)?.mailboxes?.(account),
@@ -195,10 +199,15 @@ export async function createDelivery(
   transports.push(httpsTransport(http, handshake))
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const confirmedTime = createConfirmedTime(context, transports, enabled)
+  const compareClock = (account: Did): void => tasks.run(`clock ${account}`, () => confirmedTime.compare(account))
   const farewells = createFarewells(context, { identities, contacts, gate, transports, tasks })
   const inbox = createInbox(context, {
     sendGate: groups.sendGate,
     identities,
+    periodKeys,
+    unreadable(...envelope) {
+      for (const listener of unreadableListeners) listener(...envelope)
+    },
     role,
     contacts,
     gate,
@@ -235,6 +244,7 @@ export async function createDelivery(
     carriers,
     bridges,
     reached,
+    compareClock,
     lookUpLater: (account, who) =>
       tasks.run(`look up ${account} ${who}`, async () => {
         if (enabled() && (await discovery.refresh(account, who, [], stopping))) await outbox.queue.retryRecipient(account, who)
@@ -242,7 +252,7 @@ export async function createDelivery(
     mailOnly: mailOnly.signal,
   })
   const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, groups })
-  const maintenance = createMaintenance(context, { identities, role, contacts, outbox, tasks, tidy })
+  const maintenance = createMaintenance(context, { identities, periodKeys, compareClock, role, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
   const mailReplies = answerMailedRequests(context, { charge, inbox, contacts, gate, mailer, sender, tasks })
@@ -268,6 +278,7 @@ export async function createDelivery(
     ...cryptography,
     ...createRequests(context, { identities, answers, sender, witness, tasks }),
     witness,
+    periodKeys,
     http,
     publicUrl,
     profileUrl,
@@ -281,7 +292,7 @@ export async function createDelivery(
     confirm,
     isHome: role.isHome,
     canSign: identities.canSign,
-    compareClock: (account) => tasks.run(`clock ${account}`, () => confirmedTime.compare(account)),
+    compareClock,
     keepFarewells: (account, since) => outbox.checkpoint(account).then(() => farewells.keep(account, since)),
     addLastTask: farewells.add,
     holdsHomeRole: identities.isHome,
@@ -323,6 +334,7 @@ export async function createDelivery(
     },
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
+    onUnreadable: (listener) => void unreadableListeners.push(listener),
     on: inbox.on,
     answer: inbox.answer,
     receive: inbox.receive,
@@ -394,7 +406,10 @@ export async function createDelivery(
       await identities.get(did)
       maintenance.review(did)
     },
-    closeAccount: ({ did }) => maintenance.forget(did),
+    closeAccount({ did }) {
+      maintenance.forget(did)
+      periodKeys.forget(did)
+    },
     start() {
       maintenance.start()
       farewells.start()

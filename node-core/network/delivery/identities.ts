@@ -7,9 +7,11 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
 import { createCredentials } from './credentials.ts'
+import type { PeriodKeys } from './period-keys.ts'
 import type { Addresses, Mailboxes, Prekey } from './types.ts'
 import { type CardFields, inviteLink, mailboxesSchema, parseCard, signCard } from './wire/card.ts'
 import { bytesOf, CLOCK_SKEW_MS, toText } from './wire/encoding.ts'
+import { samePeriods } from './wire/periods.ts'
 import type { Signer } from './wire/proof.ts'
 import { supportedHere, supportsSchema } from './wire/support.ts'
 
@@ -45,7 +47,7 @@ const HOME = 'home'
 /** A revoked computer's old claim wins when its changes are brought back. The current key is then in the claim that lost. */
 const keyFor = (epoch: string, home: Home | undefined): Home['key'] | undefined =>
   home && (home.epoch === epoch ? home.key : keyFor(epoch, home.loser))
-/** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
+/** The lasting keys. One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
 const keyPairs = defineCollection({
   name: 'delivery.key',
   source: 'none',
@@ -64,6 +66,7 @@ interface Identity {
 export type Identities = ReturnType<typeof createIdentities>
 
 interface IdentityDeps {
+  periodKeys: PeriodKeys
   addresses(): Promise<Addresses>
   prekeyOf(account: Did): Promise<Prekey | undefined>
   mailboxesOf(account: Did): Promise<Mailboxes | undefined>
@@ -77,7 +80,7 @@ const mailText = (mail: Mailboxes | undefined): string => (mail ? `${toText(mail
 
 export function createIdentities(
   context: ContextWith<'accounts' | 'clock' | 'instance' | 'random' | 'records' | 'storage'>,
-  { addresses, prekeyOf, mailboxesOf, onMisdated }: IdentityDeps,
+  { periodKeys, addresses, prekeyOf, mailboxesOf, onMisdated }: IdentityDeps,
 ) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
@@ -134,6 +137,7 @@ export function createIdentities(
       supports: [...supportedHere],
       ...mail,
     })
+    await periodKeys.announce(batch, account)
     await writer.execute([
       { sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] },
     ])
@@ -172,14 +176,16 @@ export function createIdentities(
     if (here && isFuture(home.term)) onMisdated(account)
     const prekey = here ? await prekeyOf(account) : undefined
     const mail = here ? await mailboxesOf(account) : home.mail
+    const periods = await (here ? periodKeys.own(account) : periodKeys.announcedBy(account, home.device))
     const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays, prekey?.until, mailText(mail)])
     const before = signers.get(account)
-    if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
+    if (before?.inputs === inputs && samePeriods(before.card.periods, periods) && !isFuture(before.card.sequence)) return before
     const fields: CardFields = {
       account,
       term: home.term,
       instance: home.instance,
       key: home.key,
+      ...(periods && { periods }),
       ...chain,
       urls: [...urls],
       peers: [...peers],

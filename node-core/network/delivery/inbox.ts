@@ -8,7 +8,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { ignoreErrors, isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
-import { entryLimit } from '../../util/lru-limit.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { HomeRole } from './home-role.ts'
@@ -17,6 +17,7 @@ import type { DeliveryMetrics } from './metrics.ts'
 import { isFinal } from './outbound/failures.ts'
 import { createParking, NO_ROOM, Parked } from './parking.ts'
 import type { PeerClocks } from './peer-clocks.ts'
+import type { PeriodKeys } from './period-keys.ts'
 import type { SendGate, TransportHost } from './types.ts'
 import type { Card } from './wire/card.ts'
 import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './wire/encoding.ts'
@@ -37,6 +38,7 @@ const MAX_IN_FLIGHT = 512
 
 interface InboxDeps {
   identities: Identities
+  periodKeys: Pick<PeriodKeys, 'held'>
   role: Pick<HomeRole, 'ownMailRead'>
   contacts: Contacts
   gate: Gate
@@ -45,6 +47,7 @@ interface InboxDeps {
   /** `mailed` is the date of an envelope that came through a mailbox. */
   heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void>
   confirm(account: Did, to: Did, result: { id: string; error?: string | undefined }): void
+  unreadable(account: Did, from: Did, time: number): void
   clocks: PeerClocks
   witness: Pick<WitnessExchange, 'marksFor' | 'take'>
   tasks: Scheduler
@@ -88,7 +91,7 @@ export function createInbox(
   /** Their senders are done with them once they are mailed. */
   const optionalTypes = new Set<string>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
-  const corrected = new LRUCache<string, true>(entryLimit(5000))
+  const mayCorrect = createRateLimiter(clock, 1)
   const locked = createLocks()
   const parking = createParking(context, {
     tasks: deps.tasks,
@@ -221,15 +224,15 @@ export function createInbox(
     }
   }
 
-  /** After recovery from the phrase, mail comes for a key that is lost. An empty receipt gives its sender the current card. */
-  async function correctKey(account: Did, sender: Card, time: number): Promise<void> {
-    const key = `${account} ${sender.account}`
-    if (corrected.has(key)) return
+  /** Answers an envelope for a key that this node lacks, as after a restore. An empty receipt gives its sender the current card. */
+  async function correctKey(account: Did, sender: Card, time: number, via?: 'mailbox'): Promise<void> {
     await gate.filter({ account, peer: sender.account, direction: 'in', type: '' })
-    corrected.set(key, true)
     await contacts.learn(account, sender)
+    // Over a connection, the sender has learned of the failure.
+    if (via) deps.unreadable(account, sender.account, time)
+    if (!mayCorrect(account, sender.account)) return
     deps.confirm(account, sender.account, { id: '' })
-    await deps.heardFrom(account, sender.account, time)
+    await deps.heardFrom(account, sender.account, via && time)
   }
 
   const receiveJson: Inbox['receiveJson'] = (json, via) =>
@@ -240,8 +243,9 @@ export function createInbox(
       if (!identity?.here) throw new VivimError('not-home')
       gate.count(sender)
       await gate.checkHost(sender)
-      const { mark, seen, ...payload } = await open(identity.keys).catch(async (error: unknown) => {
-        if (via && isVivimError(error, 'not-home')) await correctKey(account, sender, time)
+      const keys = [...(await deps.periodKeys.held(account)), ...identity.keys]
+      const { mark, seen, ...payload } = await open(keys).catch(async (error: unknown) => {
+        if (isVivimError(error, 'not-home')) await correctKey(account, sender, time, via)
         throw error
       })
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type }).catch((error: unknown) => {

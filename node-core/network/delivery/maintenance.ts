@@ -7,23 +7,28 @@ import type { ContextWith } from '../../base/feature.ts'
 import { changes } from '../../base/records/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { HOUR } from '../../contract/durations.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Contacts } from './contacts.ts'
 import type { HomeRole } from './home-role.ts'
 import { type Identities, identityCollections } from './identities.ts'
 import type { Outbox } from './outbound/outbox.ts'
 import { outboxMessages } from './outbound/outbox-records.ts'
+import type { PeriodKeyStore } from './period-keys.ts'
 import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
 import { CARD_CHANGED, control, defineMessage } from './wire/message.ts'
 
 /** Announces a changed contact card. The body is empty, because every envelope carries the card. @since 0.1.0 */
 export const cardChanged = defineMessage(CARD_CHANGED, control.noContent, z.object({}))
+/** After a long absence, expired keys are deleted this soon after another clock has confirmed the date. */
+const CLOCK_POLL_MS = 10_000
 const ROWS_BETWEEN_SWEEPS = 10_000
 
 interface MaintenanceDeps {
   identities: Identities
+  periodKeys: PeriodKeyStore
+  compareClock(account: Did): void
   role: HomeRole
   contacts: Contacts
   outbox: Outbox
@@ -52,7 +57,7 @@ const cannotSendMessage =
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
-  { identities, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
+  { identities, periodKeys, compareClock, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -66,6 +71,17 @@ export function createMaintenance(
       outbox.send(batch, account, cardChanged, {}, await contacts.savedIds(account))
     })
 
+  async function deletePeriodKeys(account: Did): Promise<void> {
+    if (!(await identities.get(account)) || (await periodKeys.deleteExpired(account))) return
+    compareClock(account)
+    tasks.later(`period keys ${account}`, CLOCK_POLL_MS, () => deletePeriodKeys(account).catch(ignoreErrors()))
+  }
+  async function renewPeriodKeys(account: Did): Promise<void> {
+    await deletePeriodKeys(account)
+    if ((await identities.canSign(account)) && !(await periodKeys.isAnnounced(account)))
+      await context.records(account).update((batch) => periodKeys.announce(batch, account))
+  }
+
   async function update(account: Did): Promise<void> {
     await role.ownMailRead(account)
     if (!(await identities.get(account))) {
@@ -74,6 +90,8 @@ export function createMaintenance(
     }
     // This replaces the keys that a revoked device knew.
     if (await identities.needsClaim(account)) await withAllowance('protective', () => claimHome(account))
+    // After a failure, such as a full disk, the hourly review tries again.
+    await withAllowance('protective', () => renewPeriodKeys(account)).catch(ignoreErrors())
     const isHome = await identities.isHome(account)
     await outbox.review(account, isHome)
     tasks.later(`sweep ${account}`, HOUR, () => sweep(account))

@@ -117,3 +117,17 @@ CREATE TABLE farewell (
   PRIMARY KEY (name, starts)
 ) STRICT;
 `
+
+export const periodKeysMigration = `
+-- Private period keys. name is a keyed hash, and expires is when the row is deleted. Copies and backups leave these rows out.
+CREATE TABLE period_key (
+  account INTEGER NOT NULL,
+  name BLOB NOT NULL,
+  expires INTEGER NOT NULL,
+  sealed BLOB NOT NULL,
+  PRIMARY KEY (account, name)
+) STRICT;
+
+-- 1 once an envelope of this row has left under the recipient's lasting key, and so without forward secrecy.
+ALTER TABLE delivery_queue ADD COLUMN lasting_key INTEGER NOT NULL DEFAULT 0;
+`

@@ -7,8 +7,10 @@ import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { OwnComputers, RevocationNotices } from './computer-types.ts'
+import type { PeriodKeys } from './period-keys.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, Audience, ExpectedRequest, Incoming, Kind, MessageKind, RequestKind } from './wire/message.ts'
+import type { Periods } from './wire/periods.ts'
 import type { Witness } from './witness.ts'
 
 export interface Addresses {
@@ -37,8 +39,9 @@ export interface Contact extends Addresses {
   readonly instance: Did
   /** The device that signed the card. */
   readonly device: Did
-  /** X25519 public key. */
+  /** The lasting X25519 public key. */
   readonly key: Uint8Array
+  readonly periods?: Periods | undefined
   readonly prekey?: Prekey | undefined
   readonly mail?: Mailboxes | undefined
   /** The additions to the protocol that the home node understands. Only `social/older-nodes` reads it. */
@@ -231,6 +234,8 @@ export interface Recipients {
   readonly states: Map<ActorId, RecipientState>
   /** Version 0.1.0 sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
   readonly isPartial: boolean
+  /** Those to whom a message left under their lasting key, and so without forward secrecy. */
+  readonly underLastingKey: readonly ActorId[]
 }
 
 export interface Messaging extends Pick<OwnComputers, 'otherComputers'> {
@@ -359,6 +364,8 @@ export interface Network {
   retryNow(instance?: Did): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. `mailedAt`: when mail was sent. */
   onContact(listener: (account: Did, who: Did, mailedAt?: number) => void): void
+  /** Calls `listener` with the sender and date of each envelope for a key that this node lacks, also repeatedly. */
+  onUnreadable(listener: (account: Did, from: Did, time: number) => void): void
   /** Called when a sender's parked messages have opened, if there were so many that others may have been turned away. */
   onParkingRoom(listener: (account: Did, from: Did) => void): void
   /** Handles a payload that a {@link Carrier} brought. The caller has verified its sender, whose card must be known. */
@@ -382,6 +389,7 @@ export interface TransportHost extends RevocationNotices, Delivery, OwnComputers
   /** Call it when this node has a new device key. It stays the home node if it was that as `former`. */
   keepHomeRole(account: Did, former: Did): Promise<void>
   readonly witness: Witness
+  readonly periodKeys: PeriodKeys
   addTransport(transport: Transport): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>

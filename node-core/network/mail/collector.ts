@@ -125,6 +125,8 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
         const summary = summarize(headers?.get(uid) ?? '')
         const choice = sort(summary, uid)
         listing.lastUid = uid
+        // The relay's date also confirms the clock of a computer that gets no mail itself.
+        if (arrived < Infinity) clock.check?.saw(arrived, false)
         if (choice === 'leave') continue
         if (choice === 'delete' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers)) junk.push(uid)
         else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, now), attempts: 0, due: 0 })

@@ -42,7 +42,8 @@ const settings = defineCollection({
 type InputOf<Name extends keyof typeof calls> = z.output<(typeof calls)[Name]['input']>
 
 interface CallsDeps extends AcquaintanceDeps, ViaHomeDeps {
-  delivery: ViaHomeDeps['delivery'] & Pick<Delivery, 'answer' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
+  delivery: ViaHomeDeps['delivery'] &
+    Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
   presence: PresenceService
   /** Adds the call to the chat's history, or updates it there. */
@@ -139,8 +140,10 @@ export function createCalls(
     return null
   })
   async function leaveMissedCall(account: Did, { id, peer, kind }: Omit<Call, 'stage'>): Promise<void> {
-    if (kind !== 'file')
-      await records(account).update((batch) => delivery.send(batch, account, missedMessage, { id, kind }, [peer]))
+    if (kind === 'file') return
+    // Catching up does not cover the note, so it is repeated until its receipt. Nodes without period keys send no receipt for it.
+    const message = { ...missedMessage, optional: !(await delivery.contact(account, peer))?.periods }
+    await records(account).update((batch) => delivery.send(batch, account, message, { id, kind }, [peer]))
   }
   delivery.on(missedMessage, async ({ account, from, body }) => {
     if (!isDid(from) || !(await mayRing(account, from)) || (await people.isHidden(account, from))) return

@@ -26,6 +26,4 @@ export const iceRequest = defineRequest('calls.ice', 'person', z.object({ id: ca
 /** Declines or ends a call. @since 0.1.0 */
 export const endRequest = defineRequest('calls.end', 'person', z.object({ id: callId, reason: endReason }), z.null())
 /** Reports a call that could not ring. @since 0.4.0 */
-export const missedMessage = defineMessage('calls.missed', 'person', z.object({ id: callId, kind: callKind.exclude(['file']) }), {
-  optional: true,
-})
+export const missedMessage = defineMessage('calls.missed', 'person', z.object({ id: callId, kind: callKind.exclude(['file']) }))

@@ -2,12 +2,10 @@
  * Ratchet state, stored outside the log. Rows are encrypted under a key derived from this node's device key, which is in
  * no backup. A node with a new device key therefore finds no session, and rejoins.
  */
-import { hkdfSync, type KeyObject } from 'node:crypto'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
-import { NONCE_BYTES } from '../../contract/social/share-package.ts'
-import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
+import { createDeviceSealer } from '../../crypto/device-seal.ts'
 import type { X25519KeyPair } from '../../crypto/x25519.ts'
 import type { Query } from '../../ports/storage.ts'
 import { decodeStored, encodeStored } from '../../util/stored-value.ts'
@@ -85,35 +83,29 @@ export function createSessions(
   { accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>,
   stored: (account: Did, name: string, copied: Copied | undefined) => void = () => {},
 ) {
-  const keys = new WeakMap<KeyObject, Uint8Array>()
+  const sealer = createDeviceSealer('mls-session', random)
   function rowOf(account: Did, chat: string) {
     const { id, deviceKey } = accountOf(account)
-    const key =
-      keys.get(deviceKey) ??
-      new Uint8Array(hkdfSync('sha256', deviceKey.export({ format: 'der', type: 'pkcs8' }), '', 'vivim/v1/mls-session', 32))
-    keys.set(deviceKey, key)
     return {
-      key,
-      purpose: Buffer.from(`mls_session/${account}/${chat}`),
+      deviceKey,
+      place: `mls_session/${account}/${chat}`,
       parameters: [id, new Uint8Array(keysOf(id).keyed('mls-session', chat))],
     }
   }
   async function read<T>(account: Did, name: string): Promise<T | undefined> {
-    const { key, purpose, parameters } = rowOf(account, name)
+    const { deviceKey, place, parameters } = rowOf(account, name)
     const row = await reader.get<{ sealed: Uint8Array }>(
       'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
       parameters,
     )
-    const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
+    const plain = row && sealer.open(deviceKey, place, row.sealed)
     return plain && decodeStored<T>(plain)
   }
   function upsert(account: Did, name: string, value: object): Query {
-    const { key, purpose, parameters } = rowOf(account, name)
+    const { deviceKey, place, parameters } = rowOf(account, name)
     const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
       ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
-    const nonce = random(NONCE_BYTES)
-    const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, encodeStored(value))]))
-    return { sql, parameters: [...parameters, sealed] }
+    return { sql, parameters: [...parameters, sealer.seal(deviceKey, place, encodeStored(value))] }
   }
   return {
     get: read<Session>,

@@ -35,6 +35,8 @@ export interface Question {
   detail: number
   /** What has been asked about already, such as one missing file. */
   reasons: string[]
+  /** The date of the contact's newest envelope that could not be read. `isAwaited` until a later question is answered. */
+  unreadable?: { time: number; isAwaited: boolean } | undefined
   /** The summary's id, its id in the outbox, and how many pages of its answer have arrived in order. */
   sent?: { id: string; message: string; pages: number } | undefined
 }
@@ -43,6 +45,8 @@ export interface AskOptions {
   detail?: number
   /** Nothing is sent for a reason that an open question, or one of the last day, has covered. */
   reason?: string
+  /** The date of an envelope that could not be read. Nothing is sent if a question has covered that date. */
+  unreadable?: number
 }
 interface AskingDeps {
   delivery: Pick<Delivery, 'cancel' | 'contact' | 'isHome' | 'on' | 'repair' | 'seemsOffline' | 'send'>
@@ -58,7 +62,7 @@ export type Asking = ReturnType<typeof createAsking>
 
 const isSending = ({ state }: Question): boolean => state === 'sending'
 
-export function createAsking(context: ContextWith<'clock' | 'records' | 'storage'>, deps: AskingDeps) {
+export function createAsking(context: ContextWith<'clock' | 'problems' | 'records' | 'storage'>, deps: AskingDeps) {
   const { clock } = context
   const { delivery, exchange, live, problems, tasks } = deps
   const stored = createCache<Question>(context, {
@@ -88,7 +92,13 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
   async function finish(account: Did, question: Question): Promise<void> {
     // Something new may have become due during the exchange.
     if (question.state === 'due') return
-    await save(account, question, { state: 'answered', attempts: 0 })
+    const { unreadable } = question
+    await save(account, question, {
+      state: 'answered',
+      attempts: 0,
+      ...(unreadable && { unreadable: { ...unreadable, isAwaited: false } }),
+    })
+    if (unreadable?.isAwaited) context.problems.changed(account)
     deps.answered(account)
   }
 
@@ -118,13 +128,14 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
     await save(account, question, isSending(question) ? { state: 'unsent' } : {})
   }
 
-  async function ask(account: Did, peer: Did, { help = [], detail = 0, reason }: AskOptions = {}): Promise<void> {
+  async function ask(account: Did, peer: Did, { help = [], detail = 0, reason, unreadable }: AskOptions = {}): Promise<void> {
     const all = await questions(account)
     if (peer === account || (all.size >= limits.items && !all.has(peer))) return
     const question = all.get(peer) ?? { peer, state: 'answered', time: 0, attempts: 0, help: [], detail: 0, reasons: [] }
     const isOpen = question.state !== 'answered'
     const reasons = isOpen || Math.abs(clock.now() - question.time) < DAY ? question.reasons : []
     if (reason && reasons.includes(reason)) return
+    if (unreadable && unreadable <= (question.unreadable?.time ?? 0)) return
     const byScope = new Map((isOpen ? question.help : []).map((one) => [one.scope, one]))
     for (const one of help) if (byScope.get(one.scope)?.filesOf !== 'all') byScope.set(one.scope, one)
     all.set(peer, question)
@@ -133,7 +144,9 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
       help: [...byScope.values()].slice(-MAX_SUBJECTS),
       detail: Math.max(detail, isOpen ? question.detail : 0),
       reasons: [...reasons, ...(reason ? [reason] : [])].slice(-MAX_REASONS),
+      ...(unreadable && { unreadable: { time: unreadable, isAwaited: true } }),
     })
+    if (unreadable) context.problems.changed(account)
     tasks.soon(`ask ${account} ${peer}`, BATCH_MS, () => send(account, question))
   }
 

@@ -27,6 +27,7 @@ const REQUESTS_PER_PEER_AND_HOUR = 30
 const REQUESTS_PER_HOUR = 600
 /** Files follow their message, and are asked for once no piece has come for this long. A stop ends this wait. */
 const FILE_GRACE_MS = 20_000
+const MAX_AWAITED_LISTED = 20
 const EXCHANGE_TYPES = [summaryMessage, pageMessage, pageRequest, marksRequest].map(({ type }) => type)
 
 interface ReconcileDeps {
@@ -44,6 +45,7 @@ interface ReconcileDeps {
     | 'onCard'
     | 'onContact'
     | 'onParkingRoom'
+    | 'onUnreadable'
     | 'publicUrl'
     | 'repair'
     | 'request'
@@ -57,7 +59,9 @@ interface ReconcileDeps {
 }
 
 export function createReconcile(
-  context: ContextWith<'accounts' | 'clock' | 'failed' | 'random' | 'records' | 'scheduler' | 'sharedRows' | 'storage'>,
+  context: ContextWith<
+    'accounts' | 'clock' | 'failed' | 'problems' | 'random' | 'records' | 'scheduler' | 'sharedRows' | 'storage'
+  >,
   deps: ReconcileDeps,
 ): Reconcile & Feature<typeof methods> {
   const { clock } = context
@@ -130,6 +134,22 @@ export function createReconcile(
   delivery.onParkingRoom((account, peer) =>
     afterCollecting(account, `room ${peer}`, BATCH_MS, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
   )
+  /** Strangers must not grow the log, so they get only a receipt. A restored node has forgotten some contacts, and asks anyone. */
+  delivery.onUnreadable((account, peer, time) =>
+    sending.run(`unreadable ${account} ${peer} ${time}`, async () => {
+      const isKnown = (await delivery.repair.contactIds(account)).includes(peer) || (await isPeer(account, peer))
+      if (isKnown || (recovery.isJustRestored(account) && isAllowed(account, peer)))
+        await asking.ask(account, peer, { unreadable: time })
+    }),
+  )
+  async function awaitedBy(account: Did): Promise<Person[]> {
+    const open = (await asking.questions(account)).values().filter(({ unreadable }) => unreadable?.isAwaited)
+    return await Promise.all([...open.take(MAX_AWAITED_LISTED)].map(({ peer }) => deps.person(account, peer)))
+  }
+  context.problems.derive(async (account) => {
+    const names = (await awaitedBy(account)).map(({ name }) => name)
+    return names.length > 0 && (await delivery.isHome(account)) ? [{ kind: 'mail-awaited', subject: names.join(', ') }] : []
+  })
 
   return {
     addTopic: (topic) => void topics.push(topic),
@@ -202,6 +222,7 @@ export function createReconcile(
           restored: recovery.isJustRestored(account) ? restored : null,
           held: await Promise.all(held),
           problems: await Promise.all(faults),
+          awaited: await awaitedBy(account),
         }
       },
       async 'reconcile.run'(_, { account }) {

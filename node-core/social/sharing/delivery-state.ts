@@ -13,14 +13,17 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Sha
   const { account, share, progress } = access
   if (stateOf(access) !== 'active' || progress.returned) return null
   const sent = await sentTo(deps.context.records(account), share.id)
-  const { states, isPartial } = await deps.delivery.recipients(account, progress.messages)
+  const { states, isPartial, underLastingKey } = await deps.delivery.recipients(account, progress.messages)
   const isCurrent = progress.edition === editionOf(share)
   const isSettled = isCurrent && share.policy.circles.length === 0
   const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
   const stateFor = (id: string) => (isCurrent && sent.get(id) ? (states.get(id) ?? (isPartial ? DELIVERED : WAITING)) : WAITING)
   const state = await deliveryStateOf(deps.people, account, new Map(recipients.map((id) => [id, stateFor(id)])), 'not-a-member')
-  const received = recipients.filter((id) => stateFor(id).state === 'delivered').slice(0, MAX_OUTSTANDING_LISTED)
-  return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
+  const received = recipients.filter((id) => stateFor(id).state === 'delivered')
+  const listed = (ids: readonly string[]) =>
+    Promise.all(ids.slice(0, MAX_OUTSTANDING_LISTED).map((id) => deps.people.person(account, id)))
+  const lastingKey = await listed(underLastingKey)
+  return state && { ...state, received: await listed(received), ...(lastingKey.length > 0 && { lastingKey }) }
 }
 
 /** For a share without a delivery state. A link is an audience of its own, and so is a public page that others can open. */

@@ -161,6 +161,11 @@ function ShareDetails({ id }: { id: string }) {
           </Fold>
         </>
       )}
+      {share.delivery?.lastingKey && (
+        <Fold title={text('social.details')}>
+          <p>{text('places.share.lasting-key', { names: share.delivery.lastingKey.map(({ name }) => name).join(', ') })}</p>
+        </Fold>
+      )}
       {history.length > 0 && (
         <Fold title={text('social.shares.history')}>
           {history.map(({ person, answer, time, statement }) => (

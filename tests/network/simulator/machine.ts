@@ -92,6 +92,10 @@ export class Machine {
     this.#keychain = image ? copyOf(image.keychain) : new MemoryKeychain()
   }
 
+  get keychain(): Keychain {
+    return this.#keychain
+  }
+
   readonly call: NodeClient['call'] = async (name, input) => {
     if (!this.node) throw new VivimError('unavailable')
     return await inProcessClient(this.node, this.did).call(name, input)
@@ -152,6 +156,14 @@ export class Machine {
 
   image(folder?: string): Image {
     return { directory: this.#copy(this.#directory, folder), keychain: this.#keychain, time: this.#clock.now(), did: this.did }
+  }
+
+  /** Like `image`, with the copy of the database that a backup holds. The world must keep its databases open. */
+  async backUp(): Promise<Image> {
+    const image = this.image()
+    for (const ending of ['', '-wal']) rmSync(join(image.directory, `store.db${ending}`), { force: true })
+    await (await this.#keptDatabase())?.copyTo(join(image.directory, 'store.db'))
+    return image
   }
 
   /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. */

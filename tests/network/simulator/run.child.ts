@@ -8,6 +8,7 @@ import { prepareLife } from './life-world.ts'
 import { runPreferredSchedule } from './preferred-schedule.ts'
 import { prepareNewcomer, runRhythmSchedule } from './rhythm-schedule.ts'
 import { runSchedule } from './schedule.ts'
+import { runSecrecySchedule } from './secrecy-schedule.ts'
 import { takeShortcuts } from './shortcuts.ts'
 import { runVisitSchedule } from './visit-schedule.ts'
 import { prepare, prepareApart, prepareChats } from './world.ts'
@@ -21,6 +22,7 @@ const kinds = {
   chats: [prepareChats, runChatSchedule],
   life: [prepareLife, runLifeSchedule],
   preferred: [prepareComputers, runPreferredSchedule],
+  secrecy: [prepareComputers, runSecrecySchedule],
 } as const
 
 export interface Job {

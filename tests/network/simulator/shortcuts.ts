@@ -1,6 +1,6 @@
 /**
  * Makes cryptography cheaper for the whole process, because it is the largest single cost of a schedule. No schedule checks that
- * secrets are fresh or that mail is unreadable, and a wrong key still opens nothing.
+ * secrets are fresh or that the outer layer of mail is unreadable, and a wrong key still opens nothing.
  */
 import { randomBytes } from 'node:crypto'
 import { AesSealer } from '../../../node-core/crypto/seal.ts'

@@ -26,7 +26,13 @@ export const deliveryState = z
   .meta({ id: 'DeliveryState' })
 export type DeliveryState = z.output<typeof deliveryState>
 export const shareDelivery = deliveryState
-  .extend({ received: z.array(person).describe(`The first ${MAX_OUTSTANDING_LISTED} recipients who have confirmed it.`) })
+  .extend({
+    received: z.array(person).describe(`The first ${MAX_OUTSTANDING_LISTED} recipients who have confirmed it.`),
+    lastingKey: z
+      .array(person)
+      .optional()
+      .describe(`The first ${MAX_OUTSTANDING_LISTED} recipients to whom it was sent without forward secrecy.`),
+  })
   .meta({ id: 'ShareDelivery' })
 export type ShareDelivery = z.output<typeof shareDelivery>
 

@@ -29,6 +29,10 @@ export const reconcile = defineMethods({
         }),
       ),
       problems: z.array(z.object({ person, error: z.string(), time })),
+      awaited: z
+        .array(person)
+        .optional()
+        .describe('Up to 20 people whose mail could not be read, and who have not sent it again yet.'),
     }),
     errors: [],
   },

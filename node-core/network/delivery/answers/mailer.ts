@@ -12,6 +12,7 @@ import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
+import { earlierKeyTime } from '../outbound/key-time.ts'
 import type { Contact, Cryptography, Transport } from '../types.ts'
 import { toCbor } from '../wire/encoding.ts'
 import { pad, sealEnvelope } from '../wire/envelope.ts'
@@ -72,6 +73,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
 
   /** Error: `mailbox-full`, and those of the transport. */
   async function send(account: Did, to: Contact, mailbox: Transport, answer: Answer, signal: AbortSignal): Promise<void> {
+    if (earlierKeyTime(to, clock)) throw new VivimError('peer-unreachable', 'This computer’s clock is not confirmed yet.')
     const bytes = filled.get(account + to.account) ?? 0
     if (!mailbox.sendToMany && bytes >= BYTES_PER_SMALL_MAILBOX) throw new VivimError('mailbox-full')
     const payload = { id: toBase32(random(16)), type: answerMessage.type, time: clock.now(), body: toCbor(answer) }

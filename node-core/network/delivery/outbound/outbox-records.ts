@@ -54,7 +54,15 @@ export const confirmations = defineCollection({
   name: 'delivery.confirmed',
   source: 'none',
   subject: 'delivery',
-  schema: z.object({ id: z.string(), by: z.array(z.string()) }),
+  schema: z.object({
+    id: z.string(),
+    by: z.array(z.string()),
+    /** Those to whom it left under their lasting key, whether they have confirmed it or not. */
+    lastingKey: z.array(z.string()).optional(),
+  }),
   group: ({ id }) => id,
-  merge: (older, newer) => ({ ...newer, by: [...new Set([...older.by, ...newer.by])] }),
+  merge(older, newer) {
+    const lastingKey = [...new Set([...(older.lastingKey ?? []), ...(newer.lastingKey ?? [])])]
+    return { ...newer, by: [...new Set([...older.by, ...newer.by])], ...(lastingKey.length > 0 && { lastingKey }) }
+  },
 })

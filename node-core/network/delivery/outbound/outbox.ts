@@ -117,7 +117,7 @@ export function createOutbox(
     return (await context.records(account).getMany(outboxMessages, [...keys])).flatMap((message) => message?.to ?? [])
   }
 
-  async function attempt(account: Did, key: string, to: ActorId, use: MailboxUse): Promise<Attempt> {
+  async function attempt(account: Did, key: string, to: ActorId, use: MailboxUse, onLastingKey: () => void): Promise<Attempt> {
     const isHome = await role.isHome(account)
     const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
     cache.set(account + key, reading)
@@ -144,7 +144,7 @@ export function createOutbox(
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
-      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose, isWithdrawal }
+      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose, isWithdrawal, onLastingKey }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
       if (mailed) mailedAt.set(name, clock.now())
       return mailed && !message.optional ? 'on-its-way' : 'delivered'

@@ -51,7 +51,7 @@ export type Attempt = 'delivered' | 'on-its-way' | 'gone' | 'held'
 export type MailboxUse = 'none' | 'timed' | 'needed'
 interface QueueDeps {
   tasks: Pick<Scheduler, 'signal' | 'run' | 'later' | 'soon'>
-  attempt(account: Did, message: string, to: ActorId, mailbox: MailboxUse): Promise<Attempt>
+  attempt(account: Did, message: string, to: ActorId, mailbox: MailboxUse, onLastingKey: () => void): Promise<Attempt>
   /** Called when rows of a message have finished or were deferred. */
   progressed(account: Did, message: string): void
 }
@@ -170,8 +170,11 @@ export function createQueue(
     const resumptionsBefore = resumptions
     const to = recipientOf(account, row)
     let statement: Statement
+    const notes: Statement[] = []
+    const onLastingKey = (): void =>
+      void notes.push({ sql: `UPDATE delivery_queue SET lasting_key = 1 WHERE ${ofRow}`, parameters: key })
     try {
-      const result = await attempt(account, row.message, to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed')
+      const result = await attempt(account, row.message, to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed', onLastingKey)
       if (result === 'held') {
         await writer.execute([
           { sql: `UPDATE delivery_queue SET due = ${HELD} WHERE ${ofRow} AND due IS NOT NULL`, parameters: key },
@@ -193,7 +196,7 @@ export function createQueue(
     hosts.set(toText(row.host), { failures: 0, until: 0, error: null })
     offline.delete(toText(row.recipient))
     refusals.delete(toText(row.recipient))
-    const others = (await writer.execute([statement, ...dropOvertaken(row, to)])).flatMap(({ rows }) => rows)
+    const others = (await writer.execute([statement, ...notes, ...dropOvertaken(row, to)])).flatMap(({ rows }) => rows)
     for (const { message } of [row, ...others]) progressed(account, String(message))
     return others.length > 0 ? 'overtook' : 'done'
   }

@@ -25,6 +25,7 @@ export interface QueueRow {
   urgent: number
   lasting: number
   resend: number | null
+  lasting_key: number
 }
 export interface QueuedMessage {
   key: string

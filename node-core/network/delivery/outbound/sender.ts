@@ -17,8 +17,10 @@ import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import { type Payload, packPayload, sealEnvelope } from '../wire/envelope.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
+import { keyAt } from '../wire/periods.ts'
 import type { WitnessExchange } from '../witness.ts'
 import { isFinal, remoteError } from './failures.ts'
+import { earlierKeyTime } from './key-time.ts'
 
 interface SenderDeps {
   identities: Identities
@@ -35,6 +37,7 @@ interface SenderDeps {
   carriers: readonly Carrier[]
   /** Called when a recipient's own node has answered. */
   reached(account: Did, who: ActorId): void
+  compareClock(account: Did): void
   /** Looks for a newer card of the recipient in the background. */
   lookUpLater(account: Did, who: Did): void
   /** Aborts shortly before the node stops. Direct attempts then give way to the recipient's mailbox. */
@@ -45,6 +48,8 @@ interface Route {
   ahead?: Ahead | undefined
   purpose?: Purpose | undefined
   isWithdrawal?: boolean
+  /** Called before an envelope leaves under the recipient's lasting key. */
+  onLastingKey?: () => void
 }
 interface Sent {
   /** A mailbox took the message, not its recipient. */
@@ -80,12 +85,16 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
 
   async function viaTransports(account: Did, to: Card, payload: Payload, signal: AbortSignal, route: Route): Promise<Sent> {
     await gate.checkHost(to)
+    const earlier = earlierKeyTime(to, clock)
+    if (earlier) deps.compareClock(account)
     const usable = deps.transports
-      .filter((transport) => (transport.mailbox ? route.mailbox : route.mailbox !== 'only') && transport.reaches(to))
+      .filter((transport) => (transport.mailbox ? route.mailbox && !earlier : route.mailbox !== 'only') && transport.reaches(to))
       .sort((a, b) => Number(a.mailbox ?? false) - Number(b.mailbox ?? false))
     if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
     const marks = await deps.witness.marksFor(account, to.account)
-    const envelope = await sealEnvelope(await identities.signer(account), to, { ...payload, ...marks }, clock.now())
+    const [signer, now] = [await identities.signer(account), clock.now()]
+    const envelope = await sealEnvelope(signer, to, { ...payload, ...marks }, now, earlier)
+    if (!keyAt(to.periods, earlier ?? now)) route.onLastingKey?.()
     const hasMailbox = !payload.replyKey && mailboxOf(to) !== undefined
     const about = { account, purpose: route.purpose, hasMailbox }
     let failure: VivimError | undefined

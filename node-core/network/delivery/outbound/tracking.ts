@@ -11,6 +11,7 @@ const DELIVERED: RecipientState = { state: 'delivered', error: null }
 /** Where `ids` name a recipient more than once, the last message decides. */
 export async function recipientsOf(records: RecordReader, ids: readonly string[]): Promise<Recipients> {
   const states = new Map<ActorId, RecipientState>()
+  const underLastingKey = new Set<ActorId>()
   let isPartial = ids.length === 0
   for (const id of ids) {
     // A checkpoint moves a recipient out of the first collection into the others, so this order cannot miss one.
@@ -24,8 +25,9 @@ export async function recipientsOf(records: RecordReader, ids: readonly string[]
       states.set(who, { state: onItsWay.has(who) ? 'on-its-way' : 'waiting', error: null, overdue: overdue.has(who) })
     for (const [who, error] of known.flatMap(({ failed }) => failed)) states.set(who, { state: 'failed', error })
     for (const who of confirmed.flatMap(({ by }) => by)) states.set(who, DELIVERED)
+    for (const who of confirmed.flatMap(({ lastingKey = [] }) => lastingKey)) underLastingKey.add(who)
   }
-  return { states, isPartial }
+  return { states, isPartial, underLastingKey: [...underLastingKey] }
 }
 
 /** A message that a bridge has sent stays on its way until that bridge knows of its arrival. */
@@ -43,7 +45,14 @@ export const withBridgedStates =
 
 async function addConfirmations(batch: RecordBatch, key: string, id: string, people: readonly ActorId[]): Promise<void> {
   const before = await batch.get(confirmations, key)
-  if (!before || people.length > 0) batch.put(confirmations, key, { id, by: [...new Set([...(before?.by ?? []), ...people])] })
+  if (!before || people.length > 0)
+    batch.put(confirmations, key, { ...before, id, by: [...new Set([...(before?.by ?? []), ...people])] })
+}
+
+async function noteLastingKeys(batch: RecordBatch, key: string, id: string, people: readonly ActorId[]): Promise<void> {
+  const { by = [], lastingKey = [] } = (await batch.get(confirmations, key)) ?? {}
+  const all = [...new Set([...lastingKey, ...people])]
+  if (all.length > lastingKey.length) batch.put(confirmations, key, { id, by, lastingKey: all })
 }
 
 /** Copies the results of a message's queue rows to the log. `rows` has those that are finished, mailed or dormant. */
@@ -65,6 +74,8 @@ export async function saveResults(
     if (isDormant(row)) overdue.push(who)
   }
   if (counted && confirmed.length + failed.length > 0) await addConfirmations(batch, key, id, confirmed)
+  const exposed = [...rows].flatMap(([who, row]) => (row.lasting_key ? who : []))
+  if (counted && exposed.length > 0) await noteLastingKeys(batch, key, id, exposed)
   if (onItsWay.length + overdue.length + failed.length === 0) return before && batch.delete(outcomes, key)
   const isSame = onItsWay.join() === before?.onItsWay.join() && overdue.join() === (before.overdue ?? []).join()
   if (!isSame || failed.length !== before.failed.length) batch.put(outcomes, key, { id, type, stream, onItsWay, overdue, failed })
@@ -93,9 +104,9 @@ export async function forgetResults(batch: RecordBatch, id: string, recipients?:
     if (recipients) await forgetFailures(batch, key, recipients)
     else batch.delete(outcomes, key)
   for (const { key } of await batch.all(confirmations, id)) {
-    const before = (await batch.get(confirmations, key))?.by ?? []
-    const by = before.filter((who) => !recipients?.includes(who))
+    const before = await batch.get(confirmations, key)
+    const by = before?.by.filter((who) => !recipients?.includes(who)) ?? []
     if (!recipients) batch.delete(confirmations, key)
-    else if (by.length < before.length) batch.put(confirmations, key, { id, by })
+    else if (before && by.length < before.by.length) batch.put(confirmations, key, { ...before, by })
   }
 }

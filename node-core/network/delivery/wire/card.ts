@@ -16,6 +16,7 @@ import { decodeChunk } from '../../../log/encoding/chunk.ts'
 import { parseEnvelope, verifyEnvelope } from '../../../log/encoding/envelope.ts'
 import type { Contact } from '../types.ts'
 import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
+import { periodsSchema } from './periods.ts'
 import { supportsSchema } from './support.ts'
 
 export const MAX_CARD_BYTES = 32 * 1024
@@ -32,7 +33,10 @@ const fieldsSchema = z.object({
   term: time,
   sequence: time,
   instance: did,
+  /** The lasting key. Senders use it only if `periods` has no key for the date. */
   key: bytesOf(32),
+  /** The home node's period keys. Ignored if they are malformed, so that a later version can change them. */
+  periods: periodsSchema.optional().catch(undefined),
   prekey: z.object({ key: bytesOf(32), until: time }).optional(),
   /** Only in the card of a long invite link. The cards that relays and the DHT get have none. */
   handle: z.string().max(128).optional(),

@@ -7,13 +7,13 @@ import { attempt } from '../../../contract/attempt.ts'
 import { DAY } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { hpkeOpen, hpkeSeal } from '../../../crypto/hpke.ts'
 import type { X25519KeyPair } from '../../../crypto/x25519.ts'
 import { isObject } from '../../../util/is-object.ts'
 import type { Contact } from '../types.ts'
 import type { Card } from './card.ts'
 import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
 import { markField, seenField } from './mark.ts'
+import { keyAt, openWithHint, sealWithHint } from './periods.ts'
 import { addProof, type Signer, verifyDocument } from './proof.ts'
 
 export const MAX_ENVELOPE_BYTES = 1 << 20
@@ -21,7 +21,6 @@ export const MAX_REQUEST_BYTES = 700 * 1024
 export const MAX_ENVELOPE_AGE_MS = 30 * DAY
 const ID_PREFIX = 'urn:vivim:envelope:'
 const CONTENT_PREFIX = 'encrypted:'
-const KEY_HINT_BYTES = 8
 const context = [
   'https://www.w3.org/ns/activitystreams',
   'https://w3id.org/security/data-integrity/v1',
@@ -68,31 +67,18 @@ export const unpad = (padded: Uint8Array): Uint8Array =>
 export const packPayload = (payload: Payload): Uint8Array => pad(toCbor(payload))
 export const unpackPayload = (bytes: Uint8Array): Payload => fromCbor(payloadSchema, unpad(bytes))
 
-/** HPKE, prefixed with the start of the public key so that the recipient can pick among its keys. */
-const sealTo = async (key: Uint8Array, associatedData: string, plain: Uint8Array): Promise<Uint8Array> =>
-  Buffer.concat([key.subarray(0, KEY_HINT_BYTES), await hpkeSeal('envelope', associatedData, plain, key)])
-
-const keyFor = (keys: readonly X25519KeyPair[], sealed: Uint8Array): X25519KeyPair | undefined =>
-  keys.find(({ publicKey }) => Buffer.compare(publicKey.subarray(0, KEY_HINT_BYTES), sealed.subarray(0, KEY_HINT_BYTES)) === 0)
-
-/** Error: `envelope-invalid`. */
-async function openWith(keys: readonly X25519KeyPair[], associatedData: string, sealed: Uint8Array): Promise<Uint8Array> {
-  const key = keyFor(keys, sealed)
-  const plain =
-    key && (await hpkeOpen('envelope', associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
-  if (!plain) throw new VivimError('envelope-invalid')
-  return plain
-}
-
+/** Uses the recipient's period key for `keyTime`, or its lasting key if the card has no such key. */
 export async function sealEnvelope(
   signer: Signer,
-  to: Pick<Contact, 'account' | 'key'>,
+  to: Pick<Contact, 'account' | 'key' | 'periods'>,
   payload: Payload,
   now: number,
+  keyTime = now,
 ): Promise<Uint8Array> {
   const actor = signer.card.account
+  const key = keyAt(to.periods, keyTime)?.key ?? to.key
   // Binding both accounts stops a third one from signing this ciphertext as its own.
-  const sealed = await sealTo(to.key, `${actor} ${to.account}`, packPayload(payload))
+  const sealed = await sealWithHint('envelope', `${actor} ${to.account}`, packPayload(payload), key)
   const activity = {
     '@context': context,
     'type': 'Create',
@@ -135,9 +121,10 @@ export function verifyEnvelope(json: unknown, now: number): VerifiedEnvelope {
     time: now - age,
     async open(keys) {
       const sealed = fromText(data.object.content.slice(CONTENT_PREFIX.length))
-      // Either the sender's card is outdated, or the key has not synced here yet.
-      if (!keyFor(keys, sealed)) throw new VivimError('not-home', 'The encryption key is unknown.')
-      return unpackPayload(await openWith(keys, `${data.actor} ${to}`, sealed))
+      const plain = await openWithHint('envelope', `${data.actor} ${to}`, sealed, keys)
+      // The sender's card is outdated, a restore has lost the key, or it has not come from another computer yet.
+      if (!plain) throw new VivimError('not-home', 'The encryption key is unknown.')
+      return unpackPayload(plain)
     },
   }
 }
