@@ -43,6 +43,21 @@ it('does not advise a command that a cluster refuses', async () => {
   expect(JSON.stringify(await hosted.call('network.check', {}))).not.toContain('vivim connect')
 })
 
+it('opens a closed account to delete its expired period keys', async () => {
+  const { did, id } = await two.context.host.create()
+  await two.client(did).call('profile.set', { handle: 'idle' })
+  await two.node.idle()
+  const keys = () => sql(settings.databaseUrl, `SELECT 1 FROM period_key WHERE account = ${id}`)
+  expect(await keys()).toHaveLength(7)
+  const oldest =
+    'UPDATE period_key SET expires = 1 WHERE account = ? AND expires = (SELECT min(expires) FROM period_key WHERE account = ?)'
+  await two.context.writer.execute([{ sql: oldest, parameters: [id, id] }])
+  await two.context.host.close(did)
+  await expect
+    .poll(async () => await sql(settings.databaseUrl, 'SELECT 1 FROM period_key WHERE expires = 1'), { timeout: 60_000 })
+    .toEqual([])
+})
+
 it('lets an account share, chat and revoke with a user at home, and opens it again when that user returns', async () => {
   using proxy = await tlsProxy(one, two)
   await using home = await nodeAtHome(proxy.port)

@@ -166,3 +166,19 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
     )
   },
 )
+
+/** Every other queued message is sent again until its receipt comes. */
+it('has a way to recover each message that asks for no receipt, in case its recipient has lost the key', () => {
+  const recovered = {
+    'catch-up.summary': 'Its sender asks again until an answer comes.',
+    'circle.pins': 'Catching up compares the pins.',
+    'circle.removing': 'Catching up compares the removals that wait for the owner.',
+    'feed.member-reply': 'Catching up compares the replies, and the post’s author passes them on.',
+    'feed.member-reply-delete': 'Catching up compares the replies, and the post’s author passes on the deletion.',
+    'circle.key-wanted': 'Only nodes without period keys get it.',
+    'circle.key': 'Only nodes without period keys get it.',
+    'chats.restored': 'Only nodes without period keys get it.',
+  }
+  const betweenNodes = [...kinds.values()].filter(({ type }) => !/^(federation|delta-chat)\./.test(type))
+  expect(betweenNodes.flatMap(({ type, optional }) => (optional ? type : [])).sort()).toEqual(Object.keys(recovered).sort())
+})

@@ -1,5 +1,5 @@
 /** An account with several computers, beside released nodes. */
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import { connectedToMail, mailMachine, soon, trusting } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import type { Machine } from '../kit/nodes/machine.ts'
@@ -9,7 +9,7 @@ import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 import { textsOn } from './simulator/computer-world.ts'
 
-it.for(['0.2.0', '0.4.0'] as const)(
+it.for(['0.2.0', '0.4.0', '0.8.0'] as const)(
   'chats with a friend on %s after switching to a current computer and to a released one',
   {
     timeout: 300_000,
@@ -57,5 +57,14 @@ it.for(['0.2.0', '0.4.0'] as const)(
     await soon(() => textsOn(desktop)).toEqual(written)
     // A computer on 0.2.0 exchanges no mail with the others.
     await soon(async () => (await desktop.call('computers.list', {})).items).toHaveLength(version === '0.2.0' ? 1 : 2)
+    const { items } = await desktop.call('computers.list', {})
+    expect(items.filter(({ lastingKey }) => lastingKey)).toHaveLength(version === '0.2.0' ? 0 : 1)
+
+    await desktop.call('delivery.set-home', {})
+    const { id: share } = await desktop.call('shares.create', { comment: 'Hello', policy: { people: [friend.did] } })
+    await soon(async () => (await desktop.call('shares.get', { share })).delivery).toMatchObject({
+      state: 'delivered',
+      lastingKey: [{ id: friend.did }],
+    })
   },
 )

@@ -20,6 +20,8 @@ import { createReceiving } from './receiving.ts'
 import { createRevokedMail } from './revoked-mail.ts'
 import { createSending } from './sending.ts'
 import { FRESH_MS } from './timing.ts'
+import { createUnknownComputerReply } from './unknown-computer.ts'
+import type { Update } from './update.ts'
 
 /** Changes wait for a pause of this length, so that a burst and its receipts share one mail. Those for the home node hurry. */
 const PAUSE_MS = { home: 8000, other: 1500 }
@@ -233,16 +235,20 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     await journal.note(account, kind, key)
     if (!kind.isMinor) changed(account)
   })
-  const receiveUpdate = createReceiving(context, deps, ({ account, computer: { device } }, update) => {
-    if (!update) return changed(account)
-    const { signal, summary, time } = update
+  function received({ account, computer: { device } }: Pair, update: Update | undefined): void {
+    const { signal, summary, time = 0 } = update ?? {}
     for (const listener of signalListeners) if (signal) listener(account, device, signal, time)
     if (summary && !summary.isStopping && Math.abs(clock.now() - time) < FRESH_MS)
       for (const listener of onlineListeners) listener(account, device)
     refreshScreens(account)
     changed(account)
     if (summary?.wantsReply) tasks.soon(`reply ${account}`, PAUSE_MS.other, async () => sendNow(account))
-  })
+  }
+  const replyToUnknown = createUnknownComputerReply(context, deps)
+  // In the background, because sending waits until this mail is handled.
+  const receiveUpdate = createReceiving(context, deps, received, (fragment, update) =>
+    tasks.run(`unknown ${fragment.account}`, () => replyToUnknown(fragment, update).catch(ignoreErrors('peer-unreachable'))),
+  )
   mail.listen({
     onChange: review,
     onUncollected: (account) => tasks.run(`ask ${account}`, async () => (await home.ask(account, true)) && sendNow(account)),

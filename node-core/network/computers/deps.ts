@@ -31,6 +31,7 @@ export interface ComputersDeps {
     TransportHost,
     | 'awaitedNodes'
     | 'becomeHome'
+    | 'card'
     | 'describeHome'
     | 'holdsHomeRole'
     | 'keepHomeRole'

@@ -19,6 +19,7 @@ export function createReceiving(
   { delivery, log, journal, content, pairs, revokedMail }: ExchangeDeps,
   /** `update` is undefined if it could not be read. */
   onUpdate: (pair: Pair, update: Update | undefined) => void,
+  replyToUnknown: (fragment: Fragment, update: Update) => void,
 ): (account: Did, signed: Uint8Array) => Promise<void> {
   const { clock } = context
   const startedAt = clock.now()
@@ -54,11 +55,13 @@ export function createReceiving(
   async function senderOf(fragment: Fragment): Promise<OwnNode> {
     const { account, from, count, bytes } = fragment
     const find = async () => (await delivery.otherNodes(account)).find(({ device }) => device === from)
+    const update = count === 1 && !(await find()) ? await unpack(fragment, [bytes]) : undefined
     // A new or restored computer's grant may be among its events. With this origin, those of revoked devices are refused.
-    if (count === 1 && !(await find())) await log.accept(account, (await unpack(fragment, [bytes]))?.events ?? [], 'any')
+    if (update) await log.accept(account, update.events, 'any')
     const sender = await find()
-    if (!sender) throw new VivimError('forbidden')
-    return sender
+    if (sender) return sender
+    if (update) replyToUnknown(fragment, update)
+    throw new VivimError('forbidden')
   }
 
   /** If today's key has changed, the sender could not read the unconfirmed changes, or got only a summary of them. */

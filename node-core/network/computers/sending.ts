@@ -3,13 +3,12 @@
 import { hash } from 'node:crypto'
 import { backoff } from '../../contract/backoff.ts'
 import { DAY } from '../../contract/durations.ts'
-import { VivimError } from '../../contract/errors.ts'
-import { parseEnvelope } from '../../log/encoding/envelope.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { toCbor } from '../delivery/index.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
 import { type Protection, protectionOf } from './protection.ts'
-import { covers, eventsBeyond, furthest, type Progress, packUpdate, type Summary, type Update } from './update.ts'
+import { covers, eventsBeyond, furthest, NOTHING, type Progress, packUpdate, type Summary, type Update } from './update.ts'
 
 /** The longest pause is shorter than relays keep large mail, so a computer that returns finds everything. */
 const REPEAT = { first: DAY, most: 6 * DAY }
@@ -19,9 +18,9 @@ const GIVE_UP_MS = 60 * DAY
 const REPEATED = { events: 200, bytes: 64 * 1024 }
 /** Files up to this size travel in the same mail as their events. */
 const ATTACHED_BYTES = 64 * 1024
-const NOTHING: Progress = { events: {}, rows: 0 }
 
 type Page = Pick<Update, 'base' | 'end' | 'events' | 'rows'> & { more: boolean }
+type Outgoing = Partial<Update> & Pick<Update, 'base' | 'end'>
 export interface Sending {
   /** Sends whatever is due, and returns when to call it again. Error: `peer-unreachable`. */
   send(pair: Pair, isStopping: boolean): Promise<number>
@@ -52,20 +51,15 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     return clocks.reduce<Progress>((known, events) => furthest(known, { events, rows: 0 }), state.confirmed)
   }
 
-  /** Says how far this computer is, without its changes. A restored computer adds its grant, or the recipient would refuse the mail. */
-  async function withoutChanges(pair: Pair, summary: Summary): Promise<Partial<Update> & Pick<Update, 'base' | 'end'>> {
-    const { account } = pair
-    const own = await ownProgress(pair)
-    const { events } = await log.eventsAfter(account, { ...own.events, [account]: 0, [accountOf(account).device]: 0 })
-    const grants = events.filter(({ envelope }) => parseEnvelope(envelope, { inRun: true }).envelope.type === 'device.granted')
-    return { base: NOTHING, end: own, events: grants, summary: { ...summary, wanted: { parts: [], files: [] } } }
-  }
+  /** Says how far this computer is, without its changes. The card is for a recipient that lacks this computer's grant. */
+  const withoutChanges = async ({ account }: Pair, own: Progress, summary: Summary): Promise<Outgoing> => ({
+    base: NOTHING,
+    end: own,
+    summary: { ...summary, wanted: { parts: [], files: [] } },
+    card: (await delivery.card(account).catch(ignoreErrors('forbidden')))?.bytes,
+  })
 
-  async function upload(
-    { account, computer, state }: Pair,
-    protection: Protection,
-    update: Partial<Update> & Pick<Update, 'base' | 'end'>,
-  ): Promise<void> {
+  async function upload({ account, computer, state }: Pair, protection: Protection, update: Outgoing): Promise<void> {
     const to = typeof protection === 'object' ? protection : undefined
     const periods = await delivery.periodKeys.own(account)
     const secrets = to && update.summary ? await delivery.periodKeys.secretsFrom(account, to.period) : []
@@ -102,7 +96,7 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     const protection = await protectionFor(pair)
     // The changes then count as lost in the mail, and are sent once the computer has answered.
     if (protection === 'none')
-      return await upload(pair, protection, await withoutChanges(pair, summary)).then(() => noteSent(own))
+      return await upload(pair, protection, await withoutChanges(pair, own, summary)).then(() => noteSent(own))
     for (let page = await firstPage(pair, own); ; page = await pageAfter(pair, state.sent)) {
       const { more, ...changes } = page
       await content.oweFor(pair, page.events)

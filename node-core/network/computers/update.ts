@@ -28,6 +28,7 @@ export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array
 /** How far a computer is: its vector clock, and the time of the last change that it has of the other one's shared rows. */
 const progress = z.object({ events: z.record(z.string(), count), rows: time })
 export type Progress = z.infer<typeof progress>
+export const NOTHING: Progress = { events: {}, rows: 0 }
 
 const rowChange = z.object({ kind: z.string(), key: z.string(), time, value: bytes.optional() })
 export type RowChange = z.infer<typeof rowChange>
@@ -67,6 +68,8 @@ const updateSchema = z.object({
   parts: z.array(bytes).default([]),
   pieces: z.array(z.object({ blob: blobId, from: count, size: count, bytes })).default([]),
   signal: bytes.optional(),
+  /** The sender's contact card, if it lacks the recipient's period keys. */
+  card: bytes.optional(),
   /** The sender's private period keys. Only an update under a period key has them. */
   secrets: z
     .array(periodSecret)

@@ -53,7 +53,10 @@ export interface Repair {
   mailFile(account: Did, to: Did, pieces: readonly EncodedRequest[]): Promise<void>
   /** The requests whose replies have not come from `who` by mail. */
   missingPieces(account: Did, who: Did, pieces: readonly EncodedRequest[]): Promise<EncodedRequest[]>
-  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt, except `parked`. True if there was any. */
+  /**
+   * Mails again, within the daily limit, the messages without a receipt that were last mailed `before` or under a key that `to` has
+   * replaced, except `parked`. True if there were any.
+   */
   mailAgain(account: Did, to: Did, before: number, parked: readonly string[]): Promise<boolean>
   /** The ids of the messages from `who` that are parked here. */
   parkedFrom(account: Did, who: Did): Promise<string[]>

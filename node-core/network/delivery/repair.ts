@@ -22,6 +22,7 @@ import type { Transport } from './types.ts'
 import { encodeBody } from './wire/encoding.ts'
 import { MAX_REQUEST_BYTES } from './wire/envelope.ts'
 import { isDid } from './wire/message.ts'
+import { keyAt } from './wire/periods.ts'
 
 /** `unconfirmed` and `mailAgain` look at this many messages, and `lateReceipts` at this many recipients. */
 const SCANNED = 2000
@@ -129,14 +130,20 @@ export function createRepair(
       return written
     },
     async mailAgain(account, to, before, parked) {
-      const rows = await reader.all<Pick<QueueRow, 'message'>>(
-        `SELECT message ${awaitingReceipt} AND recipient = ? AND created < ? ORDER BY lasting DESC, created LIMIT ${SCANNED}`,
-        [accountOf(account).id, outbox.queue.recipientName(account, to), before],
+      const rows = await reader.all<Pick<QueueRow, 'created' | 'message'>>(
+        `SELECT message, created ${awaitingReceipt} AND recipient = ? ORDER BY lasting DESC, created LIMIT ${SCANNED}`,
+        [accountOf(account).id, outbox.queue.recipientName(account, to)],
       )
+      const periods = (await deps.contacts.get(account, to))?.periods
+      /** A node that has just started can mail a message before it has read the card of a restored recipient. */
+      function isLost({ message, created }: (typeof rows)[number]): boolean {
+        const { time = created, periodKey } = outbox.lastMailed(account, message, to) ?? {}
+        return time < before || (periodKey !== undefined && !Buffer.from(keyAt(periods, time)?.key ?? []).equals(periodKey))
+      }
       const keys: string[] = []
       try {
-        for (const { message: key } of rows) {
-          const message = !outbox.wasMailedSince(account, key, to, before) && (await records(account).get(outboxMessages, key))
+        for (const { message: key } of rows.filter(isLost)) {
+          const message = await records(account).get(outboxMessages, key)
           if (!message || parked.includes(message.id)) continue
           await charge(account, to, message.body.length)
           if (message.answers?.length || message.body.length > LARGE_BYTES) renewals.noteLargeMail(account, to)

@@ -43,7 +43,7 @@ interface OwnMail {
   readLatest(): Promise<void>
   /** Lists the mailboxes again, and handles what they hold. False if such mail may still wait in one. */
   readAgain(): Promise<boolean>
-  /** For the home node's collector. It deletes the mail for devices that have lost their access. */
+  /** For the home node's collector. It deletes the mail for revoked devices, and tagged mail from strangers. */
   sortForHome(): Promise<Sorter>
 }
 
@@ -141,10 +141,15 @@ export function createOwnMail(
       const keys = (await delivery.otherNodes(account)).map(({ key }) => key)
       const own = (await hasOthers()) ? (await deviceKeys()).publicKey : undefined
       if (own) keys.push(own, noticeTagKey(own))
-      for (const { key } of await delivery.revokedNodes(account)) keys.push(noticeTagKey(key))
+      const revoked = (await delivery.revokedNodes(account)).map(({ key }) => key)
+      keys.push(...revoked.map(noticeTagKey))
+      const addresses = links().map(({ mailbox }) => mailbox.address)
       return (summary) => {
         if (summary.kind !== 'mail') return summary.kind === 'junk' ? 'delete' : 'take'
-        return !summary.tag ? 'take' : keys.some((key) => isTaggedFor(summary, key)) ? 'leave' : 'delete'
+        if (!summary.tag) return 'take'
+        const isFor = (key: Uint8Array): boolean => isTaggedFor(summary, key)
+        // The account's own mail may also be for a restored computer whose grant has not arrived yet.
+        return keys.some(isFor) || (addresses.includes(summary.from) && !revoked.some(isFor)) ? 'leave' : 'delete'
       }
     },
   }

@@ -8,7 +8,6 @@ import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { createDeviceSealer } from '../../../node-core/crypto/device-seal.ts'
 import { hpkeOpen } from '../../../node-core/crypto/hpke.ts'
 import { type X25519KeyPair, x25519Of } from '../../../node-core/crypto/x25519.ts'
-import { parseEnvelope } from '../../../node-core/log/encoding/envelope.ts'
 import { identityCollections } from '../../../node-core/network/delivery/identities.ts'
 import { cipherTextIn, unpackItems } from '../../../node-core/network/mail/format.ts'
 import { readSetup } from '../../../node-core/network/mail/state.ts'
@@ -33,7 +32,7 @@ export interface Recorded {
   bytes: Uint8Array
 }
 interface Update {
-  events?: { envelope: Uint8Array }[]
+  events?: unknown[]
   secrets?: { privateKey: Uint8Array }[]
   rows?: unknown[]
   parts?: unknown[]
@@ -41,7 +40,7 @@ interface Update {
   signal?: unknown
 }
 export interface Opened extends Recorded {
-  /** False for an update with only a summary and grants. */
+  /** False for an update with only a summary and a card. */
   hasContent: boolean
 }
 
@@ -142,7 +141,5 @@ function attemptDecode(bytes: Uint8Array) {
   }
 }
 
-const hasContent = ({ events = [], secrets = [], rows = [], parts = [], pieces = [], signal }: Update): boolean =>
-  [secrets, rows, parts, pieces].some(({ length }) => length > 0) ||
-  signal !== undefined ||
-  events.some(({ envelope }) => parseEnvelope(envelope, { inRun: true }).envelope.type !== 'device.granted')
+const hasContent = ({ events, secrets, rows, parts, pieces, signal }: Update): boolean =>
+  signal !== undefined || [events, secrets, rows, parts, pieces].some((list) => list?.length)

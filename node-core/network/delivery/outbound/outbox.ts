@@ -45,6 +45,10 @@ interface Progress {
   /** Due for a checkpoint. */
   dirty: Set<string>
 }
+interface Mailed {
+  time: number
+  periodKey: Uint8Array | undefined
+}
 interface OutboxDeps {
   role: HomeRole
   contacts: Contacts
@@ -57,7 +61,8 @@ export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfir
   readonly queue: Queue
   /** Applies a recipient's receipt. */
   settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
-  wasMailedSince(account: Did, key: string, to: ActorId, time: number): boolean
+  /** The last time that this process mailed a message, and under which period key. */
+  lastMailed(account: Did, key: string, to: ActorId): Mailed | undefined
   /** Mails messages again because their recipient lacks them. */
   mailAgain(account: Did, to: ActorId, keys: readonly string[]): Promise<void>
   /** Whether some messages are about to get their queue rows. */
@@ -105,7 +110,7 @@ export function createOutbox(
   /** Message keys by account and list of files. A share to named people is one message for each of them. */
   const withSameFiles = new LRUCache<string, string[]>({ max: 64 })
   /** By account, message key and recipient. */
-  const mailedAt = new LRUCache<string, number>(entryLimit(20_000))
+  const mailedAt = new LRUCache<string, Mailed>(entryLimit(20_000))
   const askedFor = new LRUCache<string, true>(entryLimit(20_000))
   /** By message id. After a restart, a message is sent as if it had none. */
   const purposes = new LRUCache<string, Purpose>(entryLimit(20_000))
@@ -145,8 +150,14 @@ export function createOutbox(
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
       const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose, isWithdrawal, onLastingKey }
-      const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
-      if (mailed) mailedAt.set(name, clock.now())
+      const { mailed, periodKey } = await sender.transmit(
+        account,
+        to,
+        { id, type, time, body, receipt: true },
+        tasks.signal,
+        route,
+      )
+      if (mailed) mailedAt.set(name, { time: clock.now(), periodKey })
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
     } catch (error) {
       if (isVivimError(error, 'message-parked') || (awaitsSummary && isVivimError(error) && !isFinal(error))) return 'on-its-way'
@@ -361,7 +372,7 @@ export function createOutbox(
       return id
     },
     recipients: (account, ids) => recipientsOf(context.records(account), ids),
-    wasMailedSince: (account, key, to, time) => (mailedAt.get(account + key + to) ?? 0) >= time,
+    lastMailed: (account, key, to) => mailedAt.get(account + key + to),
     async mailAgain(account, to, keys) {
       for (const key of keys) askedFor.set(account + key + to, true)
       await queue.mailAgain(account, to, keys)

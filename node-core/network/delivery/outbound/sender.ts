@@ -54,6 +54,7 @@ interface Route {
 interface Sent {
   /** A mailbox took the message, not its recipient. */
   mailed?: boolean | undefined
+  periodKey?: Uint8Array | undefined
   reply?: Uint8Array | undefined
 }
 export interface Sender {
@@ -94,7 +95,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     const marks = await deps.witness.marksFor(account, to.account)
     const [signer, now] = [await identities.signer(account), clock.now()]
     const envelope = await sealEnvelope(signer, to, { ...payload, ...marks }, now, earlier)
-    if (!keyAt(to.periods, earlier ?? now)) route.onLastingKey?.()
+    const periodKey = keyAt(to.periods, earlier ?? now)?.key
+    if (!periodKey) route.onLastingKey?.()
     const hasMailbox = !payload.replyKey && mailboxOf(to) !== undefined
     const about = { account, purpose: route.purpose, hasMailbox }
     let failure: VivimError | undefined
@@ -107,7 +109,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
         const reply = await counted(transport.name, transport.send(to, envelope, until, about))
         // The files go last, so that they cannot take the message's room in a mailbox that is nearly full.
         if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
-        return { reply, mailed: transport.mailbox }
+        return { reply, periodKey, mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
         if (isFinal(cause)) throw remoteError(cause.code, cause.detail)
