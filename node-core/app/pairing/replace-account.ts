@@ -29,6 +29,7 @@ const SETUP_RECORDS = [
   'people.profile',
   'delivery.home',
   'delivery.key',
+  'delivery.periods',
   'federation.origins',
   'mail.setup',
   'computers.computer',

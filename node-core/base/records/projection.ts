@@ -23,8 +23,8 @@ const contentCollections: readonly string[] = [
 ]
 
 const selectCollection = 'SELECT collection FROM record WHERE account = ? AND chunk = ?'
-/** A revoked computer's roles are never kept, so its kept changes neither write nor erase these. */
-const roleCollections: readonly string[] = ['computers.preferred', 'delivery.home']
+/** A revoked computer's roles and period keys are never kept, so its kept changes neither write nor erase these. */
+const roleCollections: readonly string[] = ['computers.preferred', 'delivery.home', 'delivery.periods']
 
 export function recordsProjection(keysOf: KeysOf): Projection {
   return {
