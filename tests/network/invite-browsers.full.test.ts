@@ -112,9 +112,9 @@ it('invites someone new to an imported conversation by a file, and reads their r
       .or(page.getByRole('main').getByText(/on its way/i))
       .first()
       .waitFor()
-    await page.getByRole('link', { name: 'Feed 1 unread' }).click()
+    // The post was open, so the feed does not count it.
+    await page.getByRole('link', { name: 'Feed', exact: true }).click()
     await page.getByText('Ada’s posts will appear after they next open VIVIM.').waitFor()
-    await page.getByRole('link', { name: 'Feed', exact: true }).waitFor()
   })
 
   await ada(async (page) => {
