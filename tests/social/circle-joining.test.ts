@@ -135,8 +135,12 @@ it('gives the user of a link the posts since it was made, but none from the time
   await world.settle()
   expect(await cy.call('circles.get', { circle })).toMatchObject({ invitedCount: 2, openLinks: 2 })
   const id = await world.publish(cy, 'Hello', to)
+  // A post that overtakes the owner's invitation comes from a stranger, and waits for its next copy. So Cy hears of Di later.
+  await cy.stop()
   await di.call('invites.accept', { text: first.link })
-  await world.settle().then(world.settle)
+  await world.settle()
+  await cy.start().then(() => world.collect(cy))
+  await world.settle()
   expect(await feedIds(di)).toEqual([id])
 
   await ada.call('circles.remove', { circle, who: di.did })

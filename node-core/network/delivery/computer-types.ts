@@ -1,5 +1,8 @@
-/** What delivery knows about the account's other computers. */
+/** Delivery's interfaces for the account's computers and their keys. */
+import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { X25519KeyPair } from '../../crypto/x25519.ts'
+import type { PeriodSecret, Periods } from './wire/periods.ts'
 
 /** A device that runs a node, and may act for the account. */
 export interface OwnNode {
@@ -32,4 +35,21 @@ export interface RevocationNotices {
   /** False unless `bytes` prove that this node's device was revoked. */
   takeRevocationNotice(account: Did, bytes: Uint8Array): Promise<boolean>
   hasRevocationNotice(account: Did): Promise<boolean>
+}
+
+export interface PeriodKeys {
+  /** This computer's public keys. It first makes those that are missing, if the disk has room. Safe inside `records.update`. */
+  own(account: Did): Promise<Periods | undefined>
+  /** Writes `own` to the log, unless it is there. */
+  announce(batch: RecordBatch, account: Did): Promise<void>
+  announcedBy(account: Did, device: Did): Promise<Periods | undefined>
+  /** Every key that this computer can decrypt with. */
+  held(account: Did): Promise<readonly X25519KeyPair[]>
+  /**
+   * The private halves of `own`, for a mail under a key of `period`. Those of earlier periods are left out. Otherwise each mail
+   * would open an earlier one, without end.
+   */
+  secretsFrom(account: Did, period: number): Promise<PeriodSecret[]>
+  /** Stores another computer's private halves, so that this one can read the waiting mail if it becomes the home node. */
+  keep(account: Did, secrets: readonly PeriodSecret[]): Promise<void>
 }

@@ -11,7 +11,6 @@ export { cardChanged } from './maintenance.ts'
 export { remoteError, responseError } from './outbound/failures.ts'
 export { computerRecords } from './own-computers.ts'
 export { Parked } from './parking.ts'
-export { periodSecret } from './period-keys.ts'
 export type { Unconfirmed } from './repair-types.ts'
 export { RETRY_FOR_MS } from './tables.ts'
 export type {
@@ -44,7 +43,16 @@ export {
   type MessageKind,
   type RequestKind,
 } from './wire/message.ts'
-export { keyAt, openWithHint, type Periods, PUBLISHED_PERIODS, periodOf, periodsSchema, sealWithHint } from './wire/periods.ts'
+export {
+  keyAt,
+  openWithHint,
+  type Periods,
+  PUBLISHED_PERIODS,
+  periodOf,
+  periodSecret,
+  periodsSchema,
+  sealWithHint,
+} from './wire/periods.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'
 export { inviterIn, readShortInvite, SECRET_BYTES, type ShortInvite, shortLink } from './wire/short-invite.ts'
 export type { Addition } from './wire/support.ts'

@@ -6,22 +6,30 @@
 import { z } from 'zod'
 import { erasingTime } from '../../base/clock-check.ts'
 import type { ContextWith } from '../../base/feature.ts'
-import { defineCollection, lastWriter, type RecordBatch } from '../../base/records/index.ts'
-import { count } from '../../contract/api/fields.ts'
+import { defineCollection, lastWriter } from '../../base/records/index.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createDeviceSealer } from '../../crypto/device-seal.ts'
-import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
+import { x25519Of } from '../../crypto/x25519.ts'
 import { createLocks } from '../../util/lock.ts'
+import type { PeriodKeys } from './computer-types.ts'
 import { createCredentials } from './credentials.ts'
 import { bytesOf, fromCbor, toCbor } from './wire/encoding.ts'
-import { deletionTimeOf, type Periods, PUBLISHED_PERIODS, periodOf, periodsSchema, samePeriods } from './wire/periods.ts'
+import {
+  deletionTimeOf,
+  type PeriodSecret,
+  PUBLISHED_PERIODS,
+  periodOf,
+  periodSecret,
+  periodsSchema,
+  samePeriods,
+} from './wire/periods.ts'
 
 /** With this many keys, a computer takes no further copies. */
 const MAX_KEYS = 1000
 
 /** By device: its public keys, for the account's other computers. Releases up to 0.8.0 write none. */
-export const announcedPeriods = defineCollection({
+const announcedPeriods = defineCollection({
   name: 'delivery.periods',
   source: 'none',
   subject: 'none',
@@ -29,28 +37,9 @@ export const announcedPeriods = defineCollection({
   merge: lastWriter,
 })
 
-export const periodSecret = z.object({ period: count, privateKey: bytesOf(32) })
-export type PeriodSecret = z.infer<typeof periodSecret>
 /** `epoch` is that of `Credentials` when this computer made the key. A copy of another computer's key has none. */
 const storedKey = periodSecret.extend({ publicKey: bytesOf(32), epoch: z.string().optional() })
 type StoredKey = z.infer<typeof storedKey>
-
-export interface PeriodKeys {
-  /** This computer's public keys. It first makes those that are missing, if the disk has room. Safe inside `records.update`. */
-  own(account: Did): Promise<Periods | undefined>
-  /** Writes `own` to the log, unless it is there. */
-  announce(batch: RecordBatch, account: Did): Promise<void>
-  announcedBy(account: Did, device: Did): Promise<Periods | undefined>
-  /** Every key that this computer can decrypt with. */
-  held(account: Did): Promise<readonly X25519KeyPair[]>
-  /**
-   * The private halves of `own`, for a mail under a key of `period`. Those of earlier periods are left out. Otherwise each mail
-   * would open an earlier one, without end.
-   */
-  secretsFrom(account: Did, period: number): Promise<PeriodSecret[]>
-  /** Stores another computer's private halves, so that this one can read the waiting mail if it becomes the home node. */
-  keep(account: Did, secrets: readonly PeriodSecret[]): Promise<void>
-}
 
 export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'random' | 'records' | 'sharedRows' | 'storage'>) {
   const { accountOf, clock, keysOf, random, reader, writer } = context

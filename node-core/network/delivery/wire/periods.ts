@@ -8,9 +8,9 @@ import { DAY } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type HpkePurpose, hpkeOpen, hpkeSeal } from '../../../crypto/hpke.ts'
 import type { X25519KeyPair } from '../../../crypto/x25519.ts'
-import { anyBytes } from './encoding.ts'
+import { anyBytes, bytesOf } from './encoding.ts'
 
-export const PERIOD_MS = 30 * DAY
+const PERIOD_MS = 30 * DAY
 /** The current period and the next six, so that a friend has a key after half a year of silence. */
 export const PUBLISHED_PERIODS = 7
 /** An envelope is valid for 30 days. The further day allows for clocks that differ. */
@@ -25,6 +25,9 @@ export const periodsSchema = z.object({
   keys: anyBytes.refine(({ length }) => length > 0 && length % KEY_BYTES === 0 && length <= MAX_KEYS * KEY_BYTES),
 })
 export type Periods = z.infer<typeof periodsSchema>
+/** The private half of a period's key. */
+export const periodSecret = z.object({ period: count, privateKey: bytesOf(32) })
+export type PeriodSecret = z.infer<typeof periodSecret>
 
 export const periodOf = (time: number): number => Math.floor(time / PERIOD_MS)
 export const deletionTimeOf = (period: number): number => (period + 1) * PERIOD_MS + KEPT_AFTER_PERIOD_MS
