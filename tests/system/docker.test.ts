@@ -265,7 +265,8 @@ it('pairs the owner’s phone again, with its unsent reply', slow, async () => {
 it('reaches a friend and the member from the restored server while the laptop is off', slow, async () => {
   const { laptop, friend, circle } = all
   await soon(async () => (await laptop.call('computers.home', {})).name).toBe('Home server')
-  await soon(async () => (await laptop.call('problems.list', {})).items.map(({ kind }) => kind)).toEqual([])
+  // The test wrote Ada's sheet itself, without confirming it.
+  await soon(() => laptop.call('problems.list', {})).toMatchObject({ items: [{ kind: 'phrase-unconfirmed' }] })
   await laptop.stop()
   const { id } = await friend.call('shares.create', { comment: 'After the restore', policy: { circles: [circle] } })
   for (const { screen } of Object.values(phones))
