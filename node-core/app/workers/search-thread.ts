@@ -52,8 +52,11 @@ export interface PassageHost {
   readPassages(id: number, hits: Parameters<ReadTexts>[0]): ReturnType<ReadTexts>
 }
 
-/** Cache sizes in bytes: decrypted trees and chunks, and index blocks. */
-const CACHE_BYTES = { opened: 48 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
+/**
+ * Cache sizes in bytes: decrypted trees and chunks, and the blocks of each index. A word loads about 50 kB of every segment, and a
+ * question that does not fit evicts the open segments.
+ */
+const CACHE_BYTES = { opened: 48 * 1024 * 1024, index: 64 * 1024 * 1024, postIndex: 16 * 1024 * 1024 } as const
 
 const { dataDirectory, shared } = workerData as SearchData
 const port = parentPort as MessagePort
@@ -68,7 +71,7 @@ const library = createLibrary({
   grouping: () => Promise.reject(new VivimError('internal', 'The search thread asks the main thread about projects.')),
 })
 const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
-const postIndexes = createSearchIndexes(postReader(reader), keyring.searchSealer, CACHE_BYTES.index)
+const postIndexes = createSearchIndexes(postReader(reader), keyring.searchSealer, CACHE_BYTES.postIndex)
 let newest = 0
 const vectors = createStoredVectors(reader, keyring.keysOf)
 const deps = {

@@ -216,7 +216,8 @@ describe('a search', () => {
     await check(whole)
     const { n: before } = (await storage.get<{ n: number }>('SELECT count(*) AS n FROM search_segment')) ?? { n: 0 }
     expect(before).toBe(6)
-    while (await mergeOnce(storage, account, sealer, random, { factor: 2, smallDocuments: 10_000, smallCount: 2 }, never));
+    const intoOne = { factor: 2, smallDocuments: 10_000, smallCount: 2, maxDocuments: 10_000 }
+    while (await mergeOnce(storage, account, sealer, random, intoOne, never));
     expect(await storage.all('SELECT documents, state FROM search_segment')).toEqual([{ documents: 5600, state: 1 }])
     await check(whole)
     await remove(storage, 11, 'all')

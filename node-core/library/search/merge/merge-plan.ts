@@ -1,4 +1,4 @@
-/** Tiered merge policy: merges similarly sized segments once enough have accumulated. */
+/** Tiered merge policy: merges similarly sized segments once enough have accumulated, up to a maximum size. */
 import type { LiveSegment } from '../tables.ts'
 
 export interface MergePolicy {
@@ -8,23 +8,34 @@ export interface MergePolicy {
   smallDocuments: number
   /** Segment count that triggers a merge of the lowest tier. */
   smallCount: number
+  /** Erasing a document rewrites its segment, so this bounds the cost of a deletion. Larger segments are split. */
+  maxDocuments: number
   /** Rewrites every segment with deleted documents, regardless of size, to erase them from disk. */
   purge: boolean
 }
 
-export const defaultMergePolicy: MergePolicy = { factor: 8, smallDocuments: 256, smallCount: 48, purge: false }
+export const defaultMergePolicy: MergePolicy = {
+  factor: 8,
+  smallDocuments: 256,
+  smallCount: 48,
+  maxDocuments: 4096,
+  purge: false,
+}
 
 /** Memory that the inputs of one merge may take. */
 const memoryBudget = 32 * 1024 * 1024
 /** Memory per large input: its header and one block per stream. */
 const blocksMemory = 256 * 1024
-const inputLimit = 4096
 
 const tierOf = (documents: number, { factor, smallDocuments }: MergePolicy): number =>
   documents < smallDocuments ? 0 : 1 + Math.floor(Math.log(documents / smallDocuments) / Math.log(factor))
 
-/** The segments to merge, smallest first. Empty if no merge is due. */
-export function planMerge(segments: readonly LiveSegment[], policy: MergePolicy): LiveSegment[] {
+/** The segments to merge, smallest first, or one segment to split. Empty if neither is due. */
+export function planMerge(all: readonly LiveSegment[], policy: MergePolicy): LiveSegment[] {
+  const oversized = all.find(({ documents }) => documents > policy.maxDocuments)
+  if (oversized) return [oversized]
+  // Any two of these fit in one segment.
+  const segments = all.filter(({ documents }) => documents <= policy.maxDocuments / 2)
   const byTier = new Map<number, number>()
   for (const { documents } of segments) {
     const tier = tierOf(documents, policy)
@@ -36,10 +47,12 @@ export function planMerge(segments: readonly LiveSegment[], policy: MergePolicy)
   if (tiers.length === 0) return []
   const lowest = Math.min(...tiers)
   let memory = 0
+  let documents = 0
   const chosen: LiveSegment[] = []
-  for (const segment of [...segments].sort((a, b) => a.documents - b.documents || a.seq - b.seq)) {
+  for (const segment of segments.sort((a, b) => a.documents - b.documents || a.seq - b.seq)) {
     memory += Math.min(segment.bytes * 2, blocksMemory)
-    if (tierOf(segment.documents, policy) > lowest || chosen.length >= inputLimit || memory > memoryBudget) break
+    documents += segment.documents
+    if (tierOf(segment.documents, policy) > lowest || documents > policy.maxDocuments || memory > memoryBudget) break
     chosen.push(segment)
   }
   return chosen.length > 1 ? chosen : []

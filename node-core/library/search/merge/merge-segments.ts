@@ -7,15 +7,21 @@ import type { SegmentWriter } from '../segments/segment-writer.ts'
 import { Heap } from './heap.ts'
 import { leftOut, type MergeInput, PREFIX_BYTES } from './merge-input.ts'
 
-/** Merges `inputs` into `writer`, awaiting `step` regularly to flush output. Returns the model names. */
+/** The segments that a merge writes. Each takes `size` documents before the next one begins. */
+export interface MergeOutputs {
+  writers: readonly SegmentWriter[]
+  size: number
+}
+
+/** Merges `inputs` into `outputs`, awaiting `step` regularly to flush output. Returns each output's model names. */
 export async function mergeSegments(
   inputs: readonly MergeInput[],
-  writer: SegmentWriter,
+  outputs: MergeOutputs,
   step: () => Promise<void> | undefined,
-): Promise<string[]> {
-  const models = await mergeDocuments(inputs, writer, step)
+): Promise<string[][]> {
+  const models = await mergeDocuments(inputs, outputs, step)
   for (const input of inputs) input.settleMap()
-  await mergeTerms(inputs, writer, step)
+  await mergeTerms(inputs, outputs, step)
   return models
 }
 
@@ -26,16 +32,20 @@ function documentBefore(a: MergeInput, b: MergeInput): boolean {
 
 async function mergeDocuments(
   inputs: readonly MergeInput[],
-  writer: SegmentWriter,
+  { writers, size }: MergeOutputs,
   step: () => Promise<void> | undefined,
-): Promise<string[]> {
-  const models = new Map<string, number>()
+): Promise<string[][]> {
+  const modelsOf = writers.map(() => new Map<string, number>())
+  let written = 0
   const heap = new Heap<MergeInput>(documentBefore)
   for (const input of inputs) if (await input.nextDocument()) heap.push(input)
   for (let input = heap.top; input; input = heap.top) {
     if (!isDeleted(input.deleted, input.document)) {
       const { block, at } = input
-      input.map![input.document] = writer.documents
+      const output = Math.floor(written / size)
+      const writer = writers[output]!
+      const models = modelsOf[output]!
+      input.map![input.document] = written++
       const name = block!.model(at) === 0 ? undefined : input.segment.header.models[block!.model(at) - 1]!
       let model = 0
       if (name !== undefined) {
@@ -50,7 +60,7 @@ async function mergeDocuments(
     const stepping = step()
     if (stepping) await stepping
   }
-  return [...models.keys()]
+  return modelsOf.map((models) => [...models.keys()])
 }
 
 function compareTerms({ prefix, cursor: a }: MergeInput, { prefix: other, cursor: b }: MergeInput): number {
@@ -66,9 +76,10 @@ function termBefore(a: MergeInput, b: MergeInput): boolean {
 
 async function mergeTerms(
   inputs: readonly MergeInput[],
-  writer: SegmentWriter,
+  outputs: MergeOutputs,
   step: () => Promise<void> | undefined,
 ): Promise<void> {
+  const only = outputs.writers.length === 1 ? outputs.writers[0] : undefined
   const heap = new Heap<MergeInput>(termBefore)
   for (const input of inputs) if (await input.nextTerm()) heap.push(input)
   const group: MergeInput[] = []
@@ -92,8 +103,8 @@ async function mergeTerms(
         positions: places instanceof Uint8Array ? places : await places,
       })
     }
-    const documents = group.every(({ map }) => map === undefined) ? appendParts(parts, writer) : mixParts(parts, writer)
-    if (documents > 0) writer.term(term, 0, length, documents)
+    if (only && group.every(({ map }) => map === undefined)) only.term(term, 0, length, appendParts(parts, only))
+    else mixParts(parts, outputs, (writer, documents) => writer.term(term, 0, length, documents))
     const stepping = step()
     if (stepping) await stepping
     for (const input of group) {
@@ -145,8 +156,12 @@ function appendParts(parts: readonly TermPart[], writer: SegmentWriter): number 
   return documents
 }
 
-/** General path for inputs with interleaved or deleted documents. */
-function mixParts(parts: readonly TermPart[], writer: SegmentWriter): number {
+/** General path for interleaved or deleted documents, and for several outputs. Calls `finish` for each output that has the term. */
+function mixParts(
+  parts: readonly TermPart[],
+  { writers, size }: MergeOutputs,
+  finish: (writer: SegmentWriter, documents: number) => void,
+): void {
   const total = parts.reduce((sum, { count }) => sum + count, 0)
   const target = new Uint32Array(total)
   const times = new Uint32Array(total)
@@ -170,15 +185,22 @@ function mixParts(parts: readonly TermPart[], writer: SegmentWriter): number {
       places[n++] = from
     }
   }
-  const order = Uint32Array.from({ length: n }, (_, i) => i).sort((a, b) => target[a]! - target[b]!)
-  let before = 0
-  for (const i of order) {
-    writeHead(writer, target[i]! - before, times[i]!)
-    before = target[i]!
-    const { positions } = parts[partOf[i]!]!
-    let end = places[i]!
-    for (let t = times[i]!; t > 0; t--) while (positions[end++]! > 127);
-    writer.positions.append(positions, places[i]!, end)
+  const order = new Uint32Array(n)
+  for (let i = 0; i < n; i++) order[i] = i
+  if (parts.length > 1) order.sort((a, b) => target[a]! - target[b]!)
+  for (let next = 0; next < n; ) {
+    const first = next
+    const output = Math.floor(target[order[first]!]! / size)
+    const writer = writers[output]!
+    for (let before = output * size; next < n && target[order[next]!]! < (output + 1) * size; next++) {
+      const i = order[next]!
+      writeHead(writer, target[i]! - before, times[i]!)
+      before = target[i]!
+      const { positions } = parts[partOf[i]!]!
+      let end = places[i]!
+      for (let t = times[i]!; t > 0; t--) while (positions[end++]! > 127);
+      writer.positions.append(positions, places[i]!, end)
+    }
+    finish(writer, next - first)
   }
-  return n
 }

@@ -201,13 +201,14 @@ describe('choosing index segments to merge', () => {
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
   })
   it('picks eight segments of similar size plus a smaller one, and leaves out a much larger one', () => {
-    expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), defaultMergePolicy))).toEqual([
-      7,
-      ...Array.from({ length: 8 }, () => 1000),
-    ])
+    const eight = Array.from({ length: 8 }, () => 300)
+    expect(sizes(planMerge(rows(4000, 7, ...eight), defaultMergePolicy))).toEqual([7, ...eight])
+  })
+  it('picks a segment that is larger than the maximum alone', () => {
+    expect(sizes(planMerge(rows(7, 90_000, 1000), defaultMergePolicy))).toEqual([90_000])
   })
   it('picks only as many segments as fit in 32 MiB of merge buffers when there are 1,000 candidates', () => {
-    const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), defaultMergePolicy)
+    const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), { ...defaultMergePolicy, maxDocuments: 1e9 })
     expect(chosen.length).toBeGreaterThan(8)
     expect(chosen.length * 256 * 1024).toBeLessThanOrEqual(32 * 1024 * 1024)
   })

@@ -1,5 +1,5 @@
 /**
- * Background merging. A merge writes a hidden segment in short transactions, then swaps it in atomically. An interruption
+ * Background merging. A merge writes hidden segments in short transactions, then swaps them in atomically. An interruption
  * leaves the index intact, and the next run cleans up.
  * Invariant: at most one merge runs per account.
  */
@@ -10,7 +10,7 @@ import type { Sealer } from '../../../ports/sealer.ts'
 import type { Transaction, Transactor } from '../../../ports/storage.ts'
 import { hexOf } from '../../../util/bytes.ts'
 import { type Deletion, markDeleted, noneDeleted, readDeletions } from '../segments/deletions.ts'
-import { blockAad, blockNumber, headerBlock } from '../segments/format.ts'
+import { blockAad, blockNumber, type EmitBlock, headerBlock } from '../segments/format.ts'
 import { blockLoader, openSegment } from '../segments/open-segment.ts'
 import { SegmentBuffers } from '../segments/segment-buffers.ts'
 import { SegmentWriter } from '../segments/segment-writer.ts'
@@ -36,6 +36,8 @@ const writeBytes = 384 * 1024
 /** Documents or terms, and bytes, to process before yielding to the event loop. */
 const callsPerTurn = 2048
 const bytesPerTurn = 64 * 1024
+/** Bounds the memory of a split. Outputs that are still too large are split again. */
+const maxOutputs = 64
 const IDS_PER_STATEMENT = 64
 const replaceInputs = `UPDATE search_segment SET state = ${dead} WHERE account = ? AND state = ${live}
 AND id IN (${Array.from({ length: IDS_PER_STATEMENT }, () => '?').join(', ')})`
@@ -59,9 +61,10 @@ export async function mergeOnce(
   await removeDead(storage, account, signal)
   const segments = await storage.all<LiveSegment>(selectLive, [account])
   const merger = { storage, account, sealer, random, signal }
-  const inputs = policy.purge ? await planPurge(merger, segments) : planMerge(segments, { ...defaultMergePolicy, ...policy })
+  const rules = { ...defaultMergePolicy, ...policy }
+  const inputs = rules.purge ? await planPurge(merger, segments) : planMerge(segments, rules)
   if (inputs.length > 0) {
-    await merge(merger, inputs)
+    await merge(merger, inputs, rules.maxDocuments)
     await removeDead(storage, account, signal)
   }
   await forgetDeletions(storage, account, signal)
@@ -76,59 +79,90 @@ interface Merger {
   signal: AbortSignal
 }
 
+/** A segment that a merge writes. */
+interface Output {
+  id: Uint8Array
+  writer: SegmentWriter
+  /** Encrypted bytes so far. */
+  bytes: number
+}
+
 /** Finds the first segment with deleted documents. Segments found to have none are marked up to date. */
 async function planPurge({ storage, account, sealer, signal }: Merger, segments: readonly LiveSegment[]): Promise<LiveSegment[]> {
   const state = await storage.get<{ version: number }>(selectVersion, [account])
   const deletions = await readDeletions(storage, account, 0)
   const version = state?.version ?? 0
+  const clean: LiveSegment[] = []
+  let found: LiveSegment | undefined
   for (const row of segments) {
     signal.throwIfAborted()
     const newer = deletions.filter(({ before_seq }) => before_seq > row.seq && before_seq <= version)
     if (newer.length === 0) continue
     const segment = await openSegment(row, keepNewest(blockLoader(storage, sealer, account, row.id)))
-    if ((await markDeleted(segment, newer, noneDeleted(segment))) > 0) return [row]
-    await storage.transaction((tx) => tx.run(raiseSeq, [version, account, row.id, version]))
+    if ((await markDeleted(segment, newer, noneDeleted(segment))) > 0) {
+      found = row
+      break
+    }
+    clean.push(row)
     await setImmediate()
   }
-  return []
+  // One commit for all, or a deletion would cost a commit for each segment of the index.
+  if (clean.length > 0)
+    await storage.transaction(async (tx) => {
+      for (const { id } of clean) await tx.run(raiseSeq, [version, account, id, version])
+    })
+  return found ? [found] : []
 }
 
-async function merge(merger: Merger, rows: readonly LiveSegment[]): Promise<void> {
+async function merge(merger: Merger, rows: readonly LiveSegment[], maxDocuments: number): Promise<void> {
   const { storage, account, random, signal } = merger
-  const id = random(16)
+  const documents = rows.reduce((sum, row) => sum + row.documents, 0)
+  const ids = Array.from({ length: Math.min(maxOutputs, Math.ceil(documents / maxDocuments)) }, () => random(16))
+  const size = Math.ceil(documents / ids.length)
   const deletions = await storage.transaction(async (tx) => {
-    await tx.run(insertSegmentRow, [account, id, await nextVersion(tx, account), 0, 0, building])
+    const seq = await nextVersion(tx, account)
+    for (const id of ids) await tx.run(insertSegmentRow, [account, id, seq, 0, 0, building])
     return readDeletions(tx, account, 0)
   })
   try {
-    const output = new Output(merger, id)
     const inputs: MergeInput[] = []
     for (const row of rows) {
       inputs.push(await openInput(merger, row, deletions))
       await setImmediate()
     }
-    const buffers = new SegmentBuffers(rows.reduce((sum, { documents }) => sum + documents, 0))
-    const writer = new SegmentWriter((stream, index, bytes) => output.add(blockNumber(stream, index), bytes), buffers)
-    const models = await mergeSegments(inputs, writer, pacer(writer, output))
-    output.add(headerBlock, writer.finish(models))
-    await output.flush()
+    const blocks = new PendingBlocks(merger)
+    const outputs = ids.map((id): Output => {
+      const emit: EmitBlock = (stream, index, bytes) => blocks.add(output, blockNumber(stream, index), bytes)
+      const output = { id, bytes: 0, writer: new SegmentWriter(emit, new SegmentBuffers(size)) }
+      return output
+    })
+    const writers = outputs.map(({ writer }) => writer)
+    const models = await mergeSegments(inputs, { writers, size }, pacer(writers, blocks))
+    for (const [at, output] of outputs.entries()) {
+      blocks.add(output, headerBlock, output.writer.finish(models[at] ?? []))
+      await blocks.flush()
+    }
     signal.throwIfAborted()
-    await storage.transaction((tx) => replace(tx, account, rows, id, writer.documents, output.written))
+    await storage.transaction((tx) => replace(tx, account, rows, outputs))
   } catch (error) {
-    await storage.transaction((tx) => tx.run(hideOutput, [account, id]))
+    await storage.transaction(async (tx) => {
+      for (const id of ids) await tx.run(hideOutput, [account, id])
+    })
     throw error
   }
 }
 
 /** Flushes output or yields to the event loop every few milliseconds. */
-function pacer(writer: SegmentWriter, output: Output): () => Promise<void> | undefined {
+function pacer(writers: readonly SegmentWriter[], blocks: PendingBlocks): () => Promise<void> | undefined {
   let calls = 0
-  let bytes = 0
+  let before = 0
   return () => {
-    if (++calls < callsPerTurn && writer.bytes - bytes < bytesPerTurn) return undefined
+    let bytes = 0
+    for (const writer of writers) bytes += writer.bytes
+    if (++calls < callsPerTurn && bytes - before < bytesPerTurn) return undefined
     calls = 0
-    bytes = writer.bytes
-    return output.pending >= writeBytes ? output.flush() : setImmediate()
+    before = bytes
+    return blocks.bytes >= writeBytes ? blocks.flush() : setImmediate()
   }
 }
 
@@ -143,14 +177,12 @@ async function openInput(
   return new MergeInput(segment, deleted)
 }
 
-/** Swaps the merged segment for its inputs. Fails if an input is no longer live because the index was cleared. */
+/** Swaps the outputs for the inputs. Fails if an input is no longer live because the index was cleared. */
 async function replace(
   tx: Transaction,
   account: number,
   rows: readonly LiveSegment[],
-  id: Uint8Array,
-  documents: number,
-  bytes: number,
+  outputs: readonly Output[],
 ): Promise<void> {
   let replaced = 0
   for (let at = 0; at < rows.length; at += IDS_PER_STATEMENT) {
@@ -159,47 +191,44 @@ async function replace(
     while (filler && ids.length < IDS_PER_STATEMENT) ids.push(filler)
     replaced += (await tx.run(replaceInputs, [account, ...ids])).changes
   }
-  const shown = await tx.run(showOutput, [documents > 0 ? live : dead, documents, bytes, account, id])
-  if (replaced !== rows.length || shown.changes !== 1) throw new VivimError('conflict', 'The index was cleared during the merge.')
+  let shown = 0
+  for (const { id, writer, bytes } of outputs)
+    shown += (await tx.run(showOutput, [writer.documents > 0 ? live : dead, writer.documents, bytes, account, id])).changes
+  if (replaced !== rows.length || shown !== outputs.length)
+    throw new VivimError('conflict', 'The index was cleared during the merge.')
   await tx.run(bumpVersion, [account])
 }
 
 /** Encrypts blocks and stores them in short transactions. */
-class Output {
+class PendingBlocks {
   /** Bytes not stored yet. */
-  pending = 0
-  /** Total bytes. */
-  written = 0
+  bytes = 0
   readonly #merger: Merger
-  readonly #id: Uint8Array
-  readonly #hex: string
-  #blocks: { number: number; sealed: Uint8Array }[] = []
+  #blocks: { id: Uint8Array; number: number; sealed: Uint8Array }[] = []
 
-  constructor(merger: Merger, id: Uint8Array) {
+  constructor(merger: Merger) {
     this.#merger = merger
-    this.#id = id
-    this.#hex = hexOf(id)
   }
 
-  add(number: number, bytes: Uint8Array): void {
+  add(output: Output, number: number, bytes: Uint8Array): void {
     const { sealer, account } = this.#merger
-    const sealed = sealer.seal(blockAad(account, this.#hex, number), bytes)
-    this.#blocks.push({ number, sealed })
-    this.pending += sealed.length
-    this.written += sealed.length
+    const sealed = sealer.seal(blockAad(account, hexOf(output.id), number), bytes)
+    this.#blocks.push({ id: output.id, number, sealed })
+    this.bytes += sealed.length
+    output.bytes += sealed.length
   }
 
   async flush(): Promise<void> {
     const { storage, account, signal } = this.#merger
     const blocks = this.#blocks
     this.#blocks = []
-    this.pending = 0
+    this.bytes = 0
     for (let at = 0; at < blocks.length; ) {
       signal.throwIfAborted()
       const from = at
       for (let bytes = 0; at < blocks.length && bytes < writeBytes; at++) bytes += blocks[at]?.sealed.length ?? 0
       await storage.transaction(async (tx) => {
-        for (const { number, sealed } of blocks.slice(from, at)) await tx.run(insertBlock, [account, this.#id, number, sealed])
+        for (const { id, number, sealed } of blocks.slice(from, at)) await tx.run(insertBlock, [account, id, number, sealed])
       })
       await setImmediate()
     }
