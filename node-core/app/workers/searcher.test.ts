@@ -1,3 +1,5 @@
+import { once } from 'node:events'
+import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { openStore } from '../../../tests/kit/store/sqlite.ts'
@@ -10,10 +12,11 @@ const folder = fileFolder()
 let store: TestStore
 let searcher: Searcher
 let whenIdle: (() => void) | undefined
-let threads = 0
+let idleMs = 0
+const threads: Worker[] = []
 const crashes: unknown[] = []
 
-const onWorker = (): void => void threads++
+const onWorker = (thread: Worker): void => void threads.push(thread)
 const find = (q: string, more = {}, signal = new AbortController().signal) =>
   searcher.find(store.account, search['search.find'].input.parse({ q, ...more }), signal)
 
@@ -28,7 +31,8 @@ beforeAll(async () => {
     data: { dataDirectory: folder, shared: undefined },
     generation: store.commits,
     host: { ...facetLookup(store.library.facets), readBlob: store.readBlob },
-    after(_, work) {
+    after(milliseconds, work) {
+      idleMs = milliseconds
       whenIdle = work
       return () => {
         whenIdle = undefined
@@ -47,9 +51,9 @@ afterAll(async () => {
 it('starts the search worker thread on the first search rather than at startup, and returns the matching message', {
   timeout: 60_000,
 }, async () => {
-  expect(threads).toBe(0)
+  expect(threads).toHaveLength(0)
   expect((await find('quince')).items[0]?.snippet.text).toMatch(/^quince filler/)
-  expect(threads).toBe(1)
+  expect(threads).toHaveLength(1)
 })
 
 it('finds a conversation with the “starred” filter in the first search after the conversation is starred', async () => {
@@ -84,8 +88,24 @@ it('rejects a search with “too-many-requests” when 256 searches are already 
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })
 
-it('answers from the same thread after it has been idle', async () => {
+it('answers from the same thread after it has dropped its caches', async () => {
   whenIdle?.()
   expect((await find('quince')).total).toBe(1)
-  expect(threads).toBe(1)
+  expect(threads).toHaveLength(1)
+})
+
+it('ends the thread after ten idle minutes', async () => {
+  const exited = Promise.all(threads.map((thread) => once(thread, 'exit')))
+  let idle = 0
+  for (let step = 0; step < 2; step++) {
+    idle += idleMs
+    whenIdle?.()
+  }
+  await exited
+  expect(idle).toBe(600_000)
+})
+
+it('starts another thread for the next search', { timeout: 60_000 }, async () => {
+  expect((await find('quince')).total).toBe(1)
+  expect(threads).toHaveLength(2)
 })

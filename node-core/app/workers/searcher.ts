@@ -1,8 +1,9 @@
-/** Runs library searches on a thread that starts with the first search and stays, since starting it takes ten times as long as a search. */
+/** Runs library searches on a thread that starts with the first search. It stays for a while, since starting it takes ten times as long as a search. */
 
 import { Worker } from 'node:worker_threads'
 import { threadEnvironment } from '../../adapters/compile-cache.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FindInput, FindOutput } from '../../library/search/find.ts'
 import type { List, PostQuery, ReadTexts, RelatedInput, RelatedOutput } from '../../library/search/index.ts'
@@ -12,6 +13,8 @@ import type { PassageHost, SearchData, SearchHost, SearchThread } from './search
 
 /** After this long without a search, the thread drops its caches. */
 const IDLE_MS = 30_000
+/** After this long without a search, the thread ends, which frees its code and heap. */
+const END_MS = 10 * MINUTE
 const MAX_RUNNING = 256
 /** Young generation in MB. */
 const YOUNG = 16
@@ -83,6 +86,11 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
     ending = Promise.all([ending, closed.then(() => worker.terminate())]).then(ignore)
   }
 
+  function rest(): void {
+    started?.thread.rest().catch(ignore)
+    cancelIdle = after(END_MS - IDLE_MS, end)
+  }
+
   async function run<T>(
     account: OpenAccount,
     signal: AbortSignal,
@@ -104,7 +112,7 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
       return await call(thread, id).finally(() => signal.throwIfAborted())
     } finally {
       signal.removeEventListener('abort', cancel)
-      if (--running === 0 && !stopped) cancelIdle = after(IDLE_MS, () => void started?.thread.rest().catch(ignore))
+      if (--running === 0 && !stopped) cancelIdle = after(IDLE_MS, rest)
     }
   }
 
