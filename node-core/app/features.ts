@@ -21,13 +21,14 @@ export const features = socialFeatures
   .add('connectors', {
     // For the operator's other accounts. The feature itself refuses invited users.
     hosted: ['connectors'],
-    create: async (context, { tokens, tunnel, hosting, outbound }) =>
+    create: async (context, { tokens, tunnel, hosting, outbound, workAhead }) =>
       (await import('../assistants/connectors/connectors.ts')).createConnectors(context, {
         tokens,
         tunnel,
         hasPublicIpv4: outbound.hasPublicIpv4,
         createClient: () => outbound.createClient(() => {}),
         isHosted: async (account) => (await hosting.stateOf(account)).invited,
+        onAccess: workAhead.assistants.add,
       }),
   })
   .add('team', {
@@ -127,9 +128,9 @@ export const features = socialFeatures
     }),
   })
   .add('agents', {
-    async create(context, { dispatch }) {
+    async create(context, { dispatch, workAhead }) {
       const { setupHandlers } = await import('../assistants/setup/handlers.ts')
-      return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account)) }
+      return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account), workAhead.assistants.add) }
     },
   })
   .add('releases', {

@@ -119,6 +119,7 @@ export function createImports(
     jobs,
     onReport: (find: FindOutdatedShares) => void shareFinders.push(find),
     idle: jobs.idle,
+    finishPurge: maintenance.finishPurge,
     catchUp: (account: OpenAccount['did']) => watching.catchUp(accountOf(account)),
     stoppedFolders: (account: OpenAccount['did']) =>
       watching.stopped(accountOf(account)).map(({ path, code }) => ({ name: folderName(places, path), code })),

@@ -80,7 +80,7 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('backups', {
     hosted: ['backups.get'],
-    async create({ blobs, failed, problems, accounts }, { store, library }) {
+    async create({ blobs, failed, problems, accounts }, { store, library, imports }) {
       const { createBackups } = await import('../account/backup/handlers.ts')
       const clustered = store.cluster !== undefined
       function onChange(): void {
@@ -88,7 +88,11 @@ export const libraryFeatures = featureList<LibraryCore>()
       }
       const { handlers, close } = await createBackups(store, {
         clustered,
-        checkData: (...given) => library.sweep.finish().then(() => library.damage.beforeBackup(...given)),
+        async checkData(only) {
+          await library.sweep.finish()
+          await imports.finishPurge(only?.id)
+          return await library.damage.beforeBackup(only)
+        },
         blobs,
         problems,
         onChange,
@@ -153,27 +157,30 @@ export const libraryFeatures = featureList<LibraryCore>()
     },
   })
   .add('workAhead', {
-    create: async ({ accounts }, { store: { workPolicy }, imports: { jobs } }) => ({
+    create: async (context, { store: { workPolicy }, imports: { jobs } }) => ({
+      assistants: (await import('../library/sessions/assistant-limits.ts')).createAssistantLimits(context),
       isAllowed: (): boolean =>
-        workPolicy.allows('maintenance') && accounts().every((account) => jobs.counts(account).running === 0),
+        workPolicy.allows('maintenance') && context.accounts().every((account) => jobs.counts(account).running === 0),
     }),
   })
   .add('sessions', {
-    async create(context, { library: { library, projects }, imports: { jobs }, workAhead }) {
+    async create(context, { library: { library, projects, sweep }, imports: { jobs }, workAhead, scopes: { scopeOf } }) {
       const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
-      return (await import('../library/sessions/sessions.ts')).createSessions(context, {
+      const sessions = (await import('../library/sessions/sessions.ts')).createSessions(context, {
         library,
         findSession,
-        mayWorkAhead: workAhead.isAllowed,
+        readAhead: { mayRun: workAhead.isAllowed, assistants: workAhead.assistants, scopeOf },
         groups: projects.index.groups,
       })
+      sweep.add(sessions.finishErasing)
+      return sessions
     },
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
     async create(
       context,
-      { library: { projects, handlers, damage, sweep }, imports, sessions, scopes: { scopeOf }, dispatch, later },
+      { library: { projects, handlers, damage, sweep }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
     ) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
@@ -182,6 +189,7 @@ export const libraryFeatures = featureList<LibraryCore>()
         sessions,
         sweep,
         scopeOf,
+        onAccess: workAhead.assistants.add,
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,
         isIncomplete: async (account) => (await later()).computers.isIncomplete(account),

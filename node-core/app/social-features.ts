@@ -226,7 +226,7 @@ export const socialFeatures = networkFeatures
       return createSocialSearch(context, {
         sources: [contactSearchSource(people), messages.searchSource],
         ofPosts: { sources: feed.searchSources, engine: library.postEngine, people },
-        mayWorkAhead: workAhead.isAllowed,
+        workAhead,
         searchLibrary: librarySearch.byWords,
         relatedInLibrary: async (...asked) => await library.related(...asked, await meaning.isInstalled()),
       })

@@ -4,6 +4,7 @@ import type { Api } from '../contract/api/index.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Output } from '../contract/method.ts'
+import type { Limits } from '../contract/scope.ts'
 
 /** The computer and user whose agent programs are meant. */
 export type AgentHost = Pick<
@@ -20,3 +21,6 @@ export type CatchUp = (account: Did) => Promise<boolean>
 
 /** Calls an API method for one account. */
 export type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>
+
+/** Lets the node scan ahead what an assistant with these limits may read. It never fails. */
+export type OnAccess = (account: Did, limits: Limits) => Promise<void>

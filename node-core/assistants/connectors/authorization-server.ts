@@ -1,4 +1,5 @@
 /** The endpoints of MCP's authorization: OAuth 2.1 for public clients, with PKCE and a bound resource. */
+
 import { hash } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -10,6 +11,7 @@ import { type HttpClient, isLoopbackHost } from '../../ports/web.ts'
 import { isSameSecret } from '../../util/bytes.ts'
 import { clientKey } from '../../util/client-key.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { OnAccess } from '../host.ts'
 import { allowsRedirect, createClients, MAX_CLIENT_ID, register } from './clients.ts'
 import { OAuthError } from './errors.ts'
 import { pageFor, pageHeaders } from './page.ts'
@@ -18,6 +20,7 @@ import { type Answered, type Authorization, createRequests, type Requests } from
 
 interface ServerDeps {
   tokens: Pick<Tokens, 'grants' | 'revoke'>
+  onAccess: OnAccess
   createClient(): HttpClient & { close(): void }
 }
 interface Exchange {
@@ -68,7 +71,7 @@ function redirectOf({ authorization: { redirect, state }, approval }: Answered, 
 
 export function createAuthorizationServer(
   context: ContextWith<'clock' | 'random'>,
-  { tokens, createClient }: ServerDeps,
+  { tokens, createClient, onAccess }: ServerDeps,
 ): AuthorizationServer {
   const requests = createRequests(context)
   const clientOf = createClients(context.clock, createClient)
@@ -135,6 +138,7 @@ export function createAuthorizationServer(
     const name = asked.name === asked.host ? asked.host : `${asked.name} (${asked.host})`
     found.issued = tokens.grants.create(account, { ...access, name }, { client, resource, ...(device && { device }) })
     const issued = await found.issued
+    await onAccess(account, access)
     if (requests.withCode(code)) return issued
     await tokens.revoke(account, issued.grant)
     throw new OAuthError('invalid_grant', 'The approval was withdrawn.')

@@ -13,12 +13,14 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Call, Handler } from '../../contract/method.ts'
 import type { HttpClient } from '../../ports/web.ts'
+import type { OnAccess } from '../host.ts'
 import { type AddressDeps, checkAddress, originsOf } from './address.ts'
 import type { AuthorizationServer } from './authorization-server.ts'
 import { MCP_PATH, oauthPaths, SCOPE } from './paths.ts'
 
 interface ConnectorDeps extends AddressDeps {
   tokens: Pick<Tokens, 'grants' | 'handlers' | 'list' | 'revoke'>
+  onAccess: OnAccess
   isHosted(account: Did): Promise<boolean>
   createClient(): HttpClient & { close(): void }
 }

@@ -1,12 +1,12 @@
 /** Sets up agent programs, for the app's buttons and `vivim setup`. */
 import { makeFolder } from '../../adapters/durable-file.ts'
 import type { ContextWith } from '../../base/feature.ts'
-import { type agents, type SetupPlan, setupTargets } from '../../contract/api/library/agents.ts'
+import { type agents, type Setup, type SetupPlan, setupTargets } from '../../contract/api/library/agents.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Call, Handlers } from '../../contract/method.ts'
 import { createLock } from '../../util/lock.ts'
-import { type ApiCall, assertOwnComputer } from '../host.ts'
+import { type ApiCall, assertOwnComputer, type OnAccess } from '../host.ts'
 import { listFolder, type OtherFolder, otherFolders, recogniseFolder, sessionsOf } from './other-folders.ts'
 
 type PlanCall = Call<(typeof agents)['agents.plan']>
@@ -14,6 +14,7 @@ type PlanCall = Call<(typeof agents)['agents.plan']>
 export function setupHandlers(
   context: ContextWith<'accounts' | 'config'>,
   apiOf: (account: Did) => ApiCall,
+  onAccess: OnAccess,
 ): Omit<Handlers<typeof agents>, `continuations.${string}` | 'agents.continue'> {
   const { config } = context
   const exclusive = createLock()
@@ -28,6 +29,11 @@ export function setupHandlers(
     assertOwnComputer(config)
     if (caller !== 'local' && named(account))
       throw new VivimError('forbidden', 'On a node with several accounts, run “vivim setup” on its computer.')
+  }
+
+  /** The limits of an entry with tags or projects are known only from its first call. */
+  async function reportAccess(account: Did, { reads, limited }: Setup): Promise<void> {
+    if (reads && !limited) await onAccess(account, { reads })
   }
 
   async function plan(call: PlanCall, recall: boolean): Promise<SetupPlan> {
@@ -52,7 +58,9 @@ export function setupHandlers(
         throw new VivimError('bad-request', 'Add that folder first.')
       return await exclusive(async () => {
         if (on) await install()
-        return await (await setup()).applySetup(config, target, on, { ...given, account: named(account) })
+        const result = await (await setup()).applySetup(config, target, on, { ...given, account: named(account) })
+        if (on) await reportAccess(account, result)
+        return result
       })
     },
     async 'agents.set-folder'({ path, on }, call) {
@@ -80,9 +88,11 @@ export function setupHandlers(
       return await exclusive(async () => {
         const planned = await plan(call, recall)
         if (parts.programs && planned.programs.length > 0) await install()
-        return await applyPlan(config, planned, { account: named(account), recall, reads, ...parts }, (folder) =>
+        const result = await applyPlan(config, planned, { account: named(account), recall, reads, ...parts }, (folder) =>
           apiOf(account)('watching.set', folder),
         )
+        for (const program of result.programs) await reportAccess(account, program)
+        return result
       })
     },
   }

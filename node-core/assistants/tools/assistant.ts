@@ -17,7 +17,7 @@ import { type Groups, isSession, shownQuestions } from '../../library/projects/i
 import type { AssistantText } from '../../library/redaction/index.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
-import type { ApiCall, CatchUp } from '../host.ts'
+import type { ApiCall, CatchUp, OnAccess } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
 import {
   DAMAGED,
@@ -43,6 +43,7 @@ interface AssistantDeps {
   groupsOf(account: number): Promise<Groups>
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
+  onAccess: OnAccess
   catchUp: CatchUp
   /** Whether conversations of another computer may be missing. */
   isIncomplete(account: Did): Promise<boolean>
@@ -84,6 +85,7 @@ export function createAssistant(
     groupsOf,
     detailOf,
     scopeOf,
+    onAccess,
     catchUp: importNewest,
     retrying,
     isDamaged,
@@ -173,6 +175,7 @@ export function createAssistant(
       if (refusal) throw new VivimError('forbidden', refusal)
       const parsed = toolDefinitions[tool].input.safeParse(input)
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
+      await onAccess(account, access)
       const notCurrent = !isSharedTool(tool) && toolDefinitions[tool].scope === 'read' && (await catchUp(account))
       // The cast is safe: the schema and the tool were looked up by the same name.
       const work = () => createTools(depsOf(account, access, grant), access)[tool](parsed.data as never)

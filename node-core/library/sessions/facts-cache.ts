@@ -44,7 +44,7 @@ export interface FactsCache {
 }
 
 /** Raise the first number when a rule of the summary changes. */
-const REVISION = `5.${READERS_REVISION}.${CREDENTIAL_RULES}`
+export const FACTS_REVISION = `5.${READERS_REVISION}.${CREDENTIAL_RULES}`
 const SWEEP_DELAY_MS = 1000
 const IDS = 2 ** 31
 
@@ -105,7 +105,7 @@ export function createFactsCache(
       rows.map(({ id }) => keyOf(id, part)),
     )
     return stored.map((one, at) =>
-      one?.revision === REVISION && one.version === rows[at]?.version ? one[part] : undefined,
+      one?.revision === FACTS_REVISION && one.version === rows[at]?.version ? one[part] : undefined,
     ) as never
   }
 
@@ -116,7 +116,7 @@ export function createFactsCache(
   ): Promise<void> {
     // A repair brings messages back under the same version.
     if (await hasDamage(context.reader, account.id, name)) return
-    const row = { id, version, revision: REVISION, ...(held && { held }) }
+    const row = { id, version, revision: FACTS_REVISION, ...(held && { held }) }
     await Promise.all(parts.map((part) => made[part] && cache.put(account.did, keyOf(id, part), { ...row, [part]: made[part] })))
     if (held) extents.set(account.id, (extents.get(account.id) ?? new Map()).set(stampOf({ id, version }), { id, held }))
     // It may have been deleted while it was read.
@@ -136,7 +136,7 @@ export function createFactsCache(
         if (stored) return stored
         const held = await heldBy(account.id, row.id)
         const earlier = await cache.get(account.did, keyOf(row.id, 'turns'))
-        const made = await readFacts(from, shown, earlier?.revision === REVISION ? earlier.turns : undefined)
+        const made = await readFacts(from, shown, earlier?.revision === FACTS_REVISION ? earlier.turns : undefined)
         await keep(shown, made, held)
         return made[part] as never
       }),

@@ -1,4 +1,6 @@
 /** The interface of sessions' summaries for other features. */
+
+export type { AssistantLimits } from './assistant-limits.ts'
 export { isTrivial } from './facts.ts'
 export type { OpenSession } from './open-session.ts'
 export { pathInProject } from './paths.ts'

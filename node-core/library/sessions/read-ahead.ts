@@ -1,61 +1,82 @@
-/** Stores each conversation's credentials and each session's summary while the node is idle, the newest first. */
+/** Stores each session's summary, and the credentials of what an assistant may read, while the node is idle. The newest come first. */
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { createIdleWork } from '../../base/idle-work.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import { isAgentSession } from '../../contract/library/agent-sources.ts'
-import { type AccountRef, type Library, rowAt, type StoredRow, states } from '../conversations/index.ts'
+import { isOpen, type ScopeOf, type Visible } from '../../contract/scope.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
+import { type AccountRef, type Library, rowAt, rowsAt } from '../conversations/index.ts'
+import type { AssistantLimits } from './assistant-limits.ts'
 import type { FactsCache } from './facts-cache.ts'
+import { createBacklogLoader } from './read-ahead-backlog.ts'
 import { readCredentials } from './read-credentials.ts'
 import { storedCredentials } from './stored-credentials.ts'
 
+export interface ReadAheadDeps {
+  library: Library
+  cache: FactsCache
+  assistants: Pick<AssistantLimits, 'list' | 'onAdd'>
+  scopeOf: ScopeOf
+  /** False during an import, and while maintenance must wait. */
+  mayRun(): boolean
+}
+
 /** Each turn outdates the result, so a session is left alone until it has paused for this long. */
 const PAUSE_MS = 5 * MINUTE
-
-/** A version is negative after a change without an event. */
-const selectChanged =
-  'SELECT id, version, updated FROM conversation WHERE account = ? AND state = ? AND (version >= ? OR version < 0) ORDER BY updated DESC'
+const ROWS_PER_STEP = 200
+const READS_PER_SAVE = 200
 
 export function createReadAhead(
-  context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'scheduler'>,
-  { library, cache, mayRun }: { library: Library; cache: FactsCache; mayRun(): boolean },
-): FeatureHooks[] {
-  /** By account: the lowest version that may not have been read. */
-  const unreadFrom = new Map<number, number>()
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'scheduler' | 'storage'>,
+  { library, cache, assistants, scopeOf, mayRun }: ReadAheadDeps,
+): FeatureHooks {
+  const loadBacklog = createBacklogLoader(context)
 
-  async function read(account: AccountRef, id: number): Promise<void> {
-    const row = await rowAt(library.reader, account.id, id)
-    const shown = row && library.shownOf(account, row)
-    if (!shown) return
-    if (isAgentSession(shown.source)) await cache.of(shown, 'facts')
-    if (await storedCredentials(library, shown)) return
-    const credentials = await readCredentials(library, shown)
-    if (credentials) await cache.keep(shown, { credentials })
+  /** Something deleted, damaged or paused must not hold up the rest. A call that needs it reports the error. */
+  function skip(error: unknown): undefined {
+    if (!isVivimError(error)) context.failed('reading a conversation ahead')(error)
+  }
+
+  async function readableAmong({ did }: AccountRef, ids: ReadonlySet<number>): Promise<Set<number>> {
+    const scopes: Visible[] = []
+    for (const limits of ids.size > 0 ? await assistants.list(did) : []) {
+      const visible = await scopeOf(did, limits)().catch(skip)
+      if (visible) scopes.push(visible)
+    }
+    return new Set(ids.values().filter((id) => scopes.some((visible) => isOpen(visible, id))))
   }
 
   async function* steps(account: AccountRef): AsyncIterator<unknown> {
-    const from = unreadFrom.get(account.id) ?? 0
-    const rows = await library.reader.all<Pick<StoredRow, 'id' | 'version' | 'updated'>>(selectChanged, [
-      account.id,
-      states.shown,
-      from,
-    ])
-    let next = rows.reduce((highest, { version }) => Math.max(highest, version + 1), from)
-    for (const { id, version, updated } of rows)
-      if (Math.abs(context.clock.now() - updated) < PAUSE_MS) {
-        next = Math.min(next, version)
-        work.wake(account.id, PAUSE_MS)
-      } else
-        yield await read(account, id).catch((error: unknown) => {
-          // One that is deleted or damaged must not hold up the others. A call that needs it reports the error.
-          if (!isVivimError(error)) context.failed('reading a conversation ahead')(error)
-        })
-    unreadFrom.set(account.id, next)
+    const { summaries, scans, save } = await loadBacklog(account)
+    const readable = await readableAmong(account, scans)
+
+    async function read(id: number): Promise<void> {
+      const row = await rowAt(library.reader, account.id, id)
+      const shown = row && library.shownOf(account, row)
+      if (shown && summaries.has(id)) await cache.of(shown, 'facts')
+      summaries.delete(id)
+      if (!readable.has(id)) return
+      const credentials = shown && !(await storedCredentials(library, shown)) && (await readCredentials(library, shown))
+      if (credentials) await cache.keep(shown, { credentials })
+      scans.delete(id)
+    }
+
+    const due = await mapInSteps([...summaries.union(readable)], ROWS_PER_STEP, async (ids) =>
+      (await rowsAt(library.reader, account.id, ids)).map(({ id, updated }) => ({ id, updated })),
+    )
+    for (const [at, { id, updated }] of due.sort((a, b) => b.updated - a.updated).entries()) {
+      if (Math.abs(context.clock.now() - updated) < PAUSE_MS) work.wake(account.id, PAUSE_MS)
+      else yield await read(id).catch(skip)
+      if ((at + 1) % READS_PER_SAVE === 0) await save()
+    }
+    await save()
   }
 
   const work = createIdleWork(context, 'reading conversations ahead', mayRun, steps)
   context.onCommit((account, contentOnly, records) => {
     if (contentOnly || !records) work.wake(account)
   })
-  return [work.hooks, { closeAccount: ({ id }) => void unreadFrom.delete(id) }]
+  // After every call, because the user may have opened more conversations to an assistant that is already known.
+  assistants.onAdd((account) => work.wake(account))
+  return work.hooks
 }

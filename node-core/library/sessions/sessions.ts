@@ -23,7 +23,7 @@ import { type SessionFacts, summaryFrom } from './facts.ts'
 import { createFactsCache } from './facts-cache.ts'
 import { createSessionOpener, type OpenSession } from './open-session.ts'
 import { latestCommits, mostChangedFiles } from './project-work.ts'
-import { createReadAhead } from './read-ahead.ts'
+import { createReadAhead, type ReadAheadDeps } from './read-ahead.ts'
 import { resumeCommand } from './resume.ts'
 import type { FindSession } from './session-source.ts'
 import type { Summary } from './summary.ts'
@@ -33,14 +33,15 @@ interface SessionsDeps {
   library: Library
   findSession: FindSession
   groups(account: number): Promise<Groups>
-  /** False during an import, and while maintenance must wait. */
-  mayWorkAhead(): boolean
+  readAhead: Pick<ReadAheadDeps, 'assistants' | 'mayRun' | 'scopeOf'>
 }
 export interface Sessions extends Feature<typeof sessions> {
   /** Error: `not-found`. */
   factsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts>
   /** Error: `not-found`. */
   open(call: ScopedCall, conversation: ConversationId): Promise<OpenSession>
+  /** Erases the summaries and credentials of deleted conversations now. */
+  finishErasing(): Promise<void>
   /** Without a project, it looks in all. */
   blame(call: ScopedCall, project: string | undefined, request: BlameRequest, readable?: Readable): Promise<Blame>
 }
@@ -59,7 +60,7 @@ const RECENT_MS = 30 * MINUTE
 
 export function createSessions(
   context: ContextWith<'clock' | 'config' | 'failed' | 'onCommit' | 'accounts' | 'scheduler' | 'storage'>,
-  { library, findSession, groups, mayWorkAhead }: SessionsDeps,
+  { library, findSession, groups, readAhead }: SessionsDeps,
 ): Sessions {
   const { clock, accountOf } = context
   const cache = createFactsCache(context, library)
@@ -139,7 +140,8 @@ export function createSessions(
     factsOf,
     open: async (call, id) => opener.open(await find(call, id)),
     blame,
-    tasks: [{ stop: cache.finishSweeps }, ...createReadAhead(context, { library, cache, mayRun: mayWorkAhead })],
+    finishErasing: cache.finishSweeps,
+    tasks: [{ stop: cache.finishSweeps }, createReadAhead(context, { library, cache, ...readAhead })],
     openAccount: cache.sweep,
     closeAccount: opener.release,
     stop: opener.release,

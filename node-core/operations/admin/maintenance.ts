@@ -18,7 +18,7 @@ import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'
 import { createLocks } from '../../util/lock.ts'
-import { createEraser } from './eraser.ts'
+import { createEraser, type Eraser } from './eraser.ts'
 
 export interface MaintenanceDeps {
   reader: Reader
@@ -41,21 +41,28 @@ export interface Maintenance {
   unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
-  /** Schedules an index merge shortly after a commit. Unless it `keepsLibrary`, finishes its deletions at once. */
+  /** Schedules an index merge shortly after a commit. Unless it `keepsLibrary`, looks for deletions at once. */
   touched(account: number, keepsLibrary: boolean): void
+  /**
+   * Runs the waiting purge of one account or of all. A failure is only logged, because a store that is full or damaged must still
+   * be able to make a backup and to close.
+   */
+  finishPurge(account?: number): Promise<void>
   close(): Promise<void>
 }
 
 interface Watched {
   /** Each key is the task's name in the log. */
   tasks: Scheduler
-  eraseDeleted(): void
+  eraser: Eraser
   removeFiles(): void
 }
 
 const MERGE_DELAY_MS = 1500
 /** Longer during an import, so that each document is merged once instead of once per tier. */
 const IMPORT_MERGE_DELAY_MS = 3000
+/** A node that is stopping purges for about this long. Its next start does the rest. */
+const CLOSING_PURGE_MS = 10_000
 const MAX_MERGE_CONFLICTS = 5
 const REINDEX_STEPS_PER_MERGE = 20
 const ERASE_AFTER = 30 * DAY
@@ -74,17 +81,19 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   const watched = new Map<number, Watched>()
   const isStopped = (account: number): boolean => scheduler.signal.aborted || !watched.has(account)
 
-  /** Runs one merge at a time per account. */
-  const merge = (account: number, purge: boolean): Promise<void> =>
-    exclusive(account, async () => {
-      let conflicts = 0
-      // A rebuild may clear the index during a merge, which is then planned again.
-      const again = (error: unknown): true => {
-        if (isVivimError(error, 'conflict') && ++conflicts <= MAX_MERGE_CONFLICTS) return true
-        throw error
-      }
-      while (!isStopped(account) && (await writer.mergeSearch(account, purge).catch(again)));
-    })
+  /** Runs the merges that are due, and returns whether there were any. Calls take turns, so a purge waits for one merge at most. */
+  async function merge(account: number, purge: boolean): Promise<boolean> {
+    let conflicts = 0
+    // A rebuild may clear the index during a merge, which is then planned again.
+    const again = (error: unknown): true => {
+      if (isVivimError(error, 'conflict') && ++conflicts <= MAX_MERGE_CONFLICTS) return true
+      throw error
+    }
+    let merges = 0
+    while (await exclusive(account, async () => !isStopped(account) && (await writer.mergeSearch(account, purge).catch(again))))
+      merges++
+    return merges > 0
+  }
   /** Replaces search documents that an older version wrote, then drops the old ones from disk. */
   async function reindex(account: number, signal: AbortSignal): Promise<void> {
     let steps = 0
@@ -126,9 +135,11 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     ])
   }
 
-  const eraserOf = (account: { id: number; did: Did }): (() => Promise<void>) =>
+  const eraserOf = (account: { id: number; did: Did }, tasks: Scheduler): Eraser =>
     createEraser(account.id, {
       reader,
+      clock,
+      tasks,
       write: (queries) => writer.write(queries),
       eraseLeftovers: () => eraseLeft(account),
       async purge() {
@@ -161,15 +172,23 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     }
   }
 
+  async function finishPurge(only?: number): Promise<void> {
+    for (const [account, { eraser }] of watched)
+      if ((only ?? account) === account && !isStopped(account))
+        await eraser.finish().catch((error: unknown) => onError(error, 'purging deleted data'))
+  }
+
   scheduler.repeat('counting key usage', { everyMs: TICK, firstMs: TICK }, parts.countSeals)
   return {
     watch(account) {
       const tasks = scheduler.scope(onError)
-      const eraser = eraserOf(account)
-      const eraseDeleted = (): void => tasks.run('erasing deleted data', eraser)
-      eraseDeleted()
+      const eraser = eraserOf(account, tasks)
+      tasks.run('finishing an interrupted purge', eraser.finish)
       tasks.repeat('erasing undone imports', { everyMs: DAY }, () => erase(account))
-      tasks.run('merging the search index', () => merge(account.id, false))
+      tasks.run('merging the search index at startup', async () => {
+        // Splitting an earlier release's large segments frees many pages, which the next deletion would have to move.
+        if (await merge(account.id, false)) await writer.shrink()
+      })
       tasks.run('updating the search index', () => reindex(account.id, tasks.signal))
       /** At startup and after a deferred run, all notes are scanned. */
       let isBehind = true
@@ -186,7 +205,7 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
         await sweep(account)
       })
       const removeFiles = tasks.repeat('removing files', { everyMs: TICK, firstMs: TICK }, () => removeOrphans(account))
-      watched.set(account.id, { tasks, eraseDeleted, removeFiles })
+      watched.set(account.id, { tasks, eraser, removeFiles })
     },
     async unwatch(account) {
       const state = watched.get(account)
@@ -196,12 +215,18 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
     imported: (account) => watched.get(account.id)?.removeFiles(),
     touched(account, keepsLibrary) {
       const state = watched.get(account)
-      if (!keepsLibrary) state?.eraseDeleted()
+      if (!keepsLibrary) state?.eraser.wake()
       state?.tasks.soon('merging the search index', parts.importing() ? IMPORT_MERGE_DELAY_MS : MERGE_DELAY_MS, () => {
-        state.eraseDeleted()
+        state.eraser.wake()
         return merge(account, false)
       })
     },
-    close: scheduler.stop,
+    finishPurge,
+    async close() {
+      // A command that deletes without a running node ends before the purge is due.
+      scheduler.later('ending the last purge', CLOSING_PURGE_MS, async () => void scheduler.stop())
+      await finishPurge()
+      await scheduler.stop()
+    },
   }
 }

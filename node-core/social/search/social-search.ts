@@ -16,7 +16,7 @@ import { findPosts, type Posts } from './find-posts.ts'
 import { after, type Find, hitsOf, merge, noHits } from './pages.ts'
 import { createPostIndex } from './post-index.ts'
 import { createPostTexts } from './post-texts.ts'
-import { readPostsAhead } from './read-ahead.ts'
+import { readPostsAhead, type WorkAhead } from './read-ahead.ts'
 import { type RelatedInLibrary, relatedHandler } from './related.ts'
 import type { SearchSource } from './source.ts'
 import { createWordIndex } from './word-index.ts'
@@ -75,13 +75,13 @@ export function createSocialSearch(
     ofPosts,
     searchLibrary,
     relatedInLibrary,
-    mayWorkAhead,
+    workAhead,
   }: {
     sources: readonly SearchSource[]
     ofPosts: Parameters<typeof createPostIndex>[1]
     searchLibrary: Handler<Find>
     relatedInLibrary: RelatedInLibrary
-    mayWorkAhead(): boolean
+    workAhead: WorkAhead
   },
 ): Feature<typeof search & typeof related> & { posts: Posts } {
   const words = { index: createWordIndex(context, sources), remove: cachedRemoval() }
@@ -148,7 +148,7 @@ export function createSocialSearch(
 
   return {
     handlers: { 'search.find': find, 'related.list': relatedHandler(posts, relatedInLibrary) },
-    tasks: [words.index.hooks, posts.index.hooks, readPostsAhead(context, posts, mayWorkAhead)],
+    tasks: [words.index.hooks, posts.index.hooks, readPostsAhead(context, posts, workAhead)],
     posts,
   }
 }

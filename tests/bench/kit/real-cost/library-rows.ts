@@ -31,6 +31,8 @@ export const agentSearch: Measure = async ({ sessions, rounds }) => {
   const folder = await kept('library', [sessions, program, CREDENTIAL_RULES], async (empty) => {
     await using node = await start(empty)
     say(`The import took ${Math.round(await cpuMs(node, () => importInto(node, sessions)))} ms of CPU.`)
+    // The node scans ahead only once an assistant has called.
+    await node.call('assistant.call', { name: 'bench', tool: 'list_conversations', input: { limit: 1 } })
     say(`The idle work took ${Math.round(await cpuMs(node, () => afterIdleWork(node)))} ms of CPU.`)
   })
   /** A question is the first words of a session's title. */

@@ -76,6 +76,9 @@ async function sharedSessions({ sessions, release }: Given): Promise<Seeded & { 
         for (const member of [friend, released]) await until('a post', () => member.call('posts.open', { post }))
         textBytes += Buffer.byteLength(textOf(await friend.call('posts.open', { post })))
       }
+      // A node scans ahead only once an assistant has called.
+      for (const node of [author, friend])
+        await node.call('assistant.call', { name: 'bench', tool: 'list_conversations', input: { limit: 1 } })
       await Promise.all([author, friend, released].map(afterIdleWork))
     }
     for (const name of names) grown[name] += diskOf(join(empty, name))

@@ -1,0 +1,49 @@
+/** A purge waits for more deletions. These nodes have no timers, so only what must not wait can start it. */
+import { cpSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { testFolder } from '../kit/cleanup.ts'
+import { backUp } from '../kit/nodes/restores.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { placesOf, plantedChat } from '../kit/social/planted-chat.ts'
+
+const planted = plantedChat('razorbill')
+/** The index stores a word without the letters that it shares with the one before. */
+const inIndex = async (node: SocialNode) =>
+  (await placesOf(node, ['razorbill'])).filter((place) => place.endsWith('in search_block'))
+
+async function afterDeletion(): Promise<SocialNode> {
+  let hasTimers = true
+  const node = await socialNode({
+    after(milliseconds, run) {
+      const timer = hasTimers ? setTimeout(run, milliseconds).unref() : undefined
+      return () => clearTimeout(timer)
+    },
+  })
+  const { conversation } = await planted.importInto(node)
+  hasTimers = false
+  await node.call('conversations.delete', { conversation })
+  expect(await inIndex(node)).not.toEqual([])
+  return node
+}
+
+it('erases deleted words before it makes a backup', async () => {
+  await using node = await afterDeletion()
+  await using _backup = await backUp(node)
+  expect(await placesOf(node, ['razorbill'])).toEqual([])
+})
+
+it('erases deleted words before it stops', async () => {
+  await using node = await afterDeletion()
+  await node.stop()
+  expect(await placesOf(node, ['razorbill'])).toEqual([])
+})
+
+it('erases deleted words at the next start when it was killed before the purge', async () => {
+  await using node = await afterDeletion()
+  const killed = testFolder()
+  cpSync(node.data, killed, { recursive: true })
+  await node.stop()
+  await using next = await socialNode({ store: killed, keychain: async () => node.keychain })
+  await next.node.idle()
+  expect(await placesOf(next, ['razorbill'])).toEqual([])
+})
