@@ -45,6 +45,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'redactions': { needs: ['release'] },
   'scope': { size: 60 },
   'search': { size: 10 * LIBRARY },
+  'segment-size': { size: 500 },
   'share-page': { size: 200, needs: ['chromium'] },
   'share-redactions': { needs: ['release'] },
   'social': { size: 1 },

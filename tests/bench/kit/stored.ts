@@ -86,3 +86,9 @@ export function stolenTime(): number {
   if (process.platform !== 'linux') return 0
   return Number(readFileSync('/proc/stat', 'utf8').split(/ +/)[8]) / 100
 }
+
+/** Bytes that a process has passed to the system for writing, whether or not they have reached the disk; on Linux alone. */
+export function bytesWrittenBy(pid: number): number {
+  if (process.platform !== 'linux') return 0
+  return Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1])
+}
