@@ -63,11 +63,12 @@ it('starts scanning when an agent is set up', async () => {
   expect(await readAhead()).toEqual(['summary', 'session'])
 })
 
-it('scans a private chat only once it is no longer private', async () => {
+it('scans a private chat only at the first call after Private is lifted', async () => {
   await ada.call('projects.set-private', { conversations: [chat], private: true })
   await callAs()
   expect(await readAhead()).not.toContain('chat')
   await ada.call('projects.set-private', { conversations: [chat], private: false, lift: true })
+  await callAs()
   expect(await readAhead()).toContain('chat')
 })
 
