@@ -5,6 +5,7 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { DAY } from '../../contract/durations.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Limits } from '../../contract/scope.ts'
 
@@ -39,7 +40,7 @@ export function createAssistantLimits(context: ContextWith<'clock' | 'failed' | 
   }
 
   return {
-    add: (account, limits) => add(account, limits).catch(context.failed('recording an assistant’s limits')),
+    add: (account, limits) => add(account, limits).catch(ignoreErrors()).catch(context.failed('recording an assistant’s limits')),
     list: async (account) => (await cache.list(account, { limit: MAX_KEPT })).items.filter(isRecent).map(({ limits }) => limits),
     onAdd: (listener) => void listeners.push(listener),
   }

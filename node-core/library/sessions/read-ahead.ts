@@ -32,7 +32,7 @@ export function createReadAhead(
 ): FeatureHooks {
   const loadBacklog = createBacklogLoader(context)
 
-  /** Something deleted, damaged or paused must not hold up the rest. A call that needs it reports the error. */
+  /** A deletion, damage or a full disk must not hold up the rest. A call that meets the same error reports it. */
   function skip(error: unknown): undefined {
     if (!isVivimError(error)) context.failed('reading a conversation ahead')(error)
   }
@@ -47,7 +47,9 @@ export function createReadAhead(
   }
 
   async function* steps(account: AccountRef): AsyncIterator<unknown> {
-    const { summaries, scans, save } = await loadBacklog(account)
+    const backlog = await loadBacklog(account).catch(skip)
+    if (!backlog) return
+    const { summaries, scans, save } = backlog
     const readable = await readableAmong(account, scans)
 
     async function read(id: number): Promise<void> {
@@ -67,9 +69,9 @@ export function createReadAhead(
     for (const [at, { id, updated }] of due.sort((a, b) => b.updated - a.updated).entries()) {
       if (Math.abs(context.clock.now() - updated) < PAUSE_MS) work.wake(account.id, PAUSE_MS)
       else yield await read(id).catch(skip)
-      if ((at + 1) % READS_PER_SAVE === 0) await save()
+      if ((at + 1) % READS_PER_SAVE === 0) await save().catch(skip)
     }
-    await save()
+    await save().catch(skip)
   }
 
   const work = createIdleWork(context, 'reading conversations ahead', mayRun, steps)
