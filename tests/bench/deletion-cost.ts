@@ -17,7 +17,7 @@ import { type Served, serve } from './kit/served.ts'
 import { afterIdleWork, bytesWrittenBy, quiet } from './kit/stored.ts'
 
 const targets = { growth: 1.5, afterImport: 0.15 }
-const { size, seed, rounds, has } = readOptions({ size: 500, seed: 7, rounds: 3 }, ['short'])
+const { size, seed, rounds, has } = readOptions({ size: 5000, seed: 7, rounds: 3 }, ['short'])
 
 function shortExport(chats: number, path: string): string {
   const rank = zipfOf(50_000, seededChoices(seed))
