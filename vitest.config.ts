@@ -32,6 +32,13 @@ export default defineConfig({
     globalSetup: './tests/kit/throwaway-home.ts',
     setupFiles: ['./tests/kit/seed-properties.ts', './tests/kit/threads/quick-threads.ts'],
     reporters: ['default', './tests/kit/counts-reporter.ts'],
+    coverage: {
+      include: ['node-core/{account,log,network,social}/**/*.ts'],
+      exclude: ['**/*.{test,fixture}.ts'],
+      reporter: ['text', 'html'],
+      skipFull: true,
+      reportOnFailure: true,
+    },
     projects: [
       { extends: true, test: { name: 'unit', include: unit, ...shared } },
       // These drive a browser or another program.

@@ -24,7 +24,7 @@ export const networkCause = z
   .meta({ id: 'NetworkCause' })
 export type NetworkCause = z.output<typeof networkCause>
 
-/** A remedy is given only for a cause that is itself the failure. */
+/** Gives a remedy only if the user's network caused the failure. */
 export function explainCause({ kind, name }: NetworkCause): { text: string; remedy?: string } {
   return {
     'vpn': { text: 'A VPN answers this computer’s DNS queries, and carries the connection.' },

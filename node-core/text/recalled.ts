@@ -5,7 +5,7 @@
 
 /** The first and last line of the brief. Stored transcripts hold them, so they never change. */
 export const briefMarks = { start: '<vivim-recall>', end: '</vivim-recall>' } as const
-/** Precedes the projects that an error names. */
+/** The error message puts this text before its list of projects. */
 export const projectsMark = 'VIVIM has these projects:'
 
 /** The fields of a message's part that are read here. */

@@ -52,6 +52,11 @@ const commands = {
     say(`Repeat this run with VIVIM_TEST_SEED=${seed}`)
     return await test(args, { environment: { VIVIM_SOAK: '1', VIVIM_TEST_SEED: seed } })
   },
+  /** Lists the lines of `social`, `network`, `account` and `log` that the quick and full suites never run. */
+  async 'test:coverage'(args) {
+    await ensureBuilt()
+    return await test(['--coverage', ...args], { suite: 'quick,full' })
+  },
   async 'test:desktop'(args) {
     await ensureBuilt()
     // One app at a time: windows of two would take the focus from each other.

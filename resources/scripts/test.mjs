@@ -21,7 +21,7 @@ const maxListedFailures = 20
 
 /**
  * @param {string[]} args passed to vitest; a file filter among them selects from the suite, or from all if that is the quick one
- * @param {{ suite?: 'quick' | 'full' | 'release', projects?: string[], environment?: Record<string, string> }} [options]
+ * @param {{ suite?: 'quick' | 'full' | 'quick,full' | 'release', projects?: string[], environment?: Record<string, string> }} [options]
  * @returns {Promise<number>} the exit code
  */
 export async function test(args, { suite, projects = ['unit', 'ui', 'dom', 'programs', 'isolated', 'node'], environment } = {}) {

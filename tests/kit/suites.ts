@@ -48,10 +48,10 @@ const allFiles = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts
   file.replaceAll('\\', '/'),
 )
 
-/** The files of a suite, or of all suites if none is given, by project. `only` selects groups of the release suite. */
+/** The files of the suites in a list with commas, or of all suites, by project. `only` selects groups of the release suite. */
 export function testFiles(suite?: string, only?: readonly string[]): Record<ReturnType<typeof projectOf>, string[]> {
   const files = allFiles
-    .filter((file) => !suite || suiteOf(file) === suite)
+    .filter((file) => !suite || suite.split(',').includes(suiteOf(file)))
     .filter((file) => !only || only.includes(groupOf(file) ?? ''))
   return { unit: [], ui: [], dom: [], programs: [], isolated: [], node: [], ...Object.groupBy(files, projectOf) }
 }

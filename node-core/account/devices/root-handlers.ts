@@ -95,7 +95,7 @@ export function rootHandlers(deps: RootDeps): Handlers<typeof roots> {
       // Any of the old root's events could be an attacker's, so keep only its first.
       const last = { seq: 1, id: first }
       const { statement, root } = createSuccession(phraseKeys(phrase, did), known, { account: did, last, devices })
-      // First, so that no computer hears of the succession and keeps what a dropped device wrote.
+      // Discard the dropped devices' changes before announcing the new root key. Otherwise another computer could keep them.
       for (const device of drop)
         await writer
           .append(account.id, await reviewEvents(reader, account.id, device, 'discard'))

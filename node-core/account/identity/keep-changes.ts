@@ -23,7 +23,7 @@ const authorityOf = async (reader: Reader, { id, did }: AccountOnDevice, sealer:
 const lastHeld = (authority: Authority, { did, held }: Segment): number =>
   wasDropped(authority, did) || laterChangesOf(authority, did) === 'discard' ? 0 : (held ?? 0)
 
-/** Counts the changes of this node's revoked device that only the user can keep. Throws storage errors. */
+/** Counts this device's changes that await review after its revocation. Throws storage errors. */
 export async function countRevoked(reader: Reader, account: AccountOnDevice, sealer: Sealer): Promise<number> {
   const authority = await authorityOf(reader, account, sealer)
   if (laterChangesOf(authority, account.device) === 'keep') return 0

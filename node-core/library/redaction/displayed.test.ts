@@ -1,4 +1,4 @@
-/** What the reader sees is hidden, however the source spells it, and code still works afterwards. */
+/** Redaction hides the displayed text, however the source spells it, and leaves code working. */
 import { runInNewContext } from 'node:vm'
 import { transform } from 'sucrase'
 import { describe, expect, it } from 'vitest'

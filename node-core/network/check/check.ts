@@ -69,7 +69,7 @@ function mailCheck(probe: Awaited<ReturnType<Mail['check']>>[number]): RouteChec
   return fails('mail', probe.host, probe.problem, [`The mail relay ${probe.host} ${text}`, remedy])
 }
 
-/** A cause that is itself the failure replaces the advice about the relay. Any other is added to the result. */
+/** If the user's network caused the failure, shows that instead of the relay advice. Other findings are added to the result. */
 function withCause(check: RouteCheck, cause: NetworkCause | undefined): RouteCheck {
   if (!cause) return check
   const { text, remedy } = explainCause(cause)

@@ -19,7 +19,7 @@ const drawingLimits = { one: 1_500_000, page: 8_000_000 } as const
 /** In characters. Below a longer conversation, the reply box is out of sight. */
 const ONE_SCREEN = 1500
 
-/** What one page has shown so far, by source. The card and a fold can repeat a part. */
+/** The parts that one page has shown so far, by source. The card and a fold can repeat a part. */
 const newTally = () => ({
   formulas: new Set<string>(),
   drawings: new Set<string>(),

@@ -70,7 +70,7 @@ function quoteOf(
   if (author === account || author === quote.author) return { quote, verified: true }
   if (!quoted) return { quote, verified: false }
   const start = quotedText(quoted.content)
-  // The quoter may have hidden details in it, so only the words before the first of them tell where it begins.
+  // The quote may be redacted, so compare only the text before the first redaction.
   const [opening = ''] = quote.text.split(/\[redacted|…$/)
   const isPassage = !quoted.content.warning && !quoted.limited && !start.startsWith(opening)
   if (isPassage && textOf(quoted.content).includes(quote.text.replace(/…$/, ''))) return { quote, verified: true }

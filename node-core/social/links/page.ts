@@ -1,4 +1,4 @@
-/** What a link host's own page shows of an upload. */
+/** Builds the text that a link host's own page shows for an upload. */
 import { assistantName } from '../../contract/library/assistant-name.ts'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import { highlightIn } from '../../contract/social/highlight.ts'

@@ -2,7 +2,7 @@
 import { isFailure, type NetworkCause } from '../../../node-core/contract/network-cause.ts'
 import type { Text } from '../../app/language/language.tsx'
 
-/** A cause that is itself the failure replaces `result`. Any other is added to it. */
+/** If the user's network caused the failure, shows that instead of `result`. Other findings are added to `result`. */
 export function withCause(result: string, hasFailed: boolean, cause: NetworkCause | undefined, text: Text): string {
   if (!cause || (isFailure(cause) && !hasFailed)) return result
   // The name may run in the other direction than the sentence.

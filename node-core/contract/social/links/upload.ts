@@ -1,4 +1,4 @@
-/** What one upload holds: text for the host's own page in `paste`, and the share itself in `vivim`, which that page ignores. */
+/** The format of an upload. `paste` has the text for the host's own page. `vivim` has the share, which that page ignores. */
 import { z } from 'zod'
 import { count } from '../../api/fields.ts'
 import { VivimError } from '../../errors.ts'

@@ -77,7 +77,7 @@ export function createScanner(reading: Reading, settings: string, earlier?: Scan
   })
   const blockStarts = blocks.map(({ start }) => start)
 
-  /** A chain of finds may cross blocks. So all is read again from the last block before the change that no chain enters. */
+  /** Related matches can span blocks. Rescan from the nearest earlier block that none reaches into. */
   function forgetChains(name: string, reach: number): void {
     let from = blocks.findIndex(({ finds }) => !finds[name])
     if (from < 0) return

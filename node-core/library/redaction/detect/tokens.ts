@@ -99,13 +99,13 @@ const printsSecret =
 const announcement =
   /\b(?:my|our|your|new|api) (?:\w+ ){0,2}(?:key|token|secret)\b(?: is| below| here|[,.!?])(?:[^\n.!?]{0,60}[.!?])?\s{1,4}(?:(?:it['’]s|(?:here )?it is:?) )?(?:`{1,3}\n?)?$/i
 
-/** What names the token outright as something that grants nothing: a key's id, a cache key, a branch or a conversation. */
+/** Labels that mark a token as harmless: a key's id, a cache key, a branch or a conversation. */
 const identifierLead =
   /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|cache .{0,50}(?:from|with|for) key.{0,40}|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=(?:resume|continue|claude|codex|agent|chat) (?:\w{1,5} )?)session(?: id)?)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
 /** Folders that programs make for their temporary files. */
 const temporaryFolder = /(?:\/(?:tmp|var\/folders|private\/var|\.cache)\/|\\Temp\\)[^\s"']{0,160}$/
 
-/** What the sentence around a token calls it. `perhaps`: it speaks of a key, but the syntax does not tie the two. */
+/** Classifies a token by its sentence. `perhaps`: the sentence mentions a key, but its syntax does not tie that to the token. */
 function calledA(text: string, start: number, end: number): 'key' | 'perhaps' | 'public' | undefined {
   const lead =
     before(text, start, 100)

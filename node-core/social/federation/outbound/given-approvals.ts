@@ -25,7 +25,7 @@ export interface GivenApprovals {
   review(message: Outgoing, to: string): Promise<void>
 }
 
-/** A quoting server is among those that are told of a share's changes, so those messages and blocks cover every lapse. */
+/** Only an edit, a deletion or a block can end a quote's approval, so only they trigger a check. */
 function concernedBy({ account, type, body }: Outgoing, to: string): string | undefined {
   if (type === blockMessage.type) return to
   // The body was validated when it was queued.

@@ -32,7 +32,7 @@ docker save --output vivim.tar vivim`
 
 const exact = { dir: 'ltr', autoCapitalize: 'off', spellCheck: false } as const
 
-/** A container knows neither the address at which others reach it, nor a folder that outlasts it. */
+/** Asks for the server's address and data folder, which a container cannot discover. */
 export function AskServerAddress(props: {
   known: string
   knownFolder?: ServerFolder | null | undefined
