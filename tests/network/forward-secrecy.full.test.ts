@@ -92,6 +92,19 @@ it('reads the waiting mail on a new home node, although its sender stays away', 
   expect(await visit(laptop, () => textsOn(laptop))).toContain('Before the switch')
 })
 
+it('gets a friend’s post on a computer that missed a switch and the new keys, although the other computer stays away', async () => {
+  await using world = start()
+  const { desktop, laptop, bo, visit } = world
+  await world.wait(100 * DAY)
+  await visit(laptop, () => laptop.call('delivery.set-home', {}))
+  await visit(bo)
+  await world.wait(120 * DAY)
+  await visit(bo, () => shareWith(bo, desktop, 'For the laptop’s keys'))
+  expect(await visit(desktop, () => textsOn(desktop))).toEqual([])
+  await visit(bo)
+  expect(await visit(desktop, () => textsOn(desktop))).toEqual(['For the laptop’s keys'])
+})
+
 it('names the sender of mail that a restored node cannot read, until that sender has sent it again', async () => {
   await using world = start()
   const { desktop, bo, visit } = world

@@ -152,6 +152,13 @@ export async function createDelivery(
   function reached(account: Did, who: ActorId): void {
     if (lastHeard.note(account, who)) tasks.run(`reached ${account} ${who}`, () => outbox.queue.revive(account, who))
   }
+  function unreadable(account: Did, from: Did, time: number): void {
+    for (const listener of unreadableListeners) listener(account, from, time)
+    tasks.run(`claim ${account}`, async () => {
+      if ((await computers.otherNodes(account)).length > 0 && (await contacts.isSaved(account, from)))
+        await maintenance.repeatClaim(account, time).catch(ignoreErrors())
+    })
+  }
   async function tidy(account: Did): Promise<void> {
     await confirmedTime.save().catch(ignoreErrors('storage-full'))
     await answers.trim(account)
@@ -205,9 +212,7 @@ export async function createDelivery(
     sendGate: groups.sendGate,
     identities,
     periodKeys,
-    unreadable(...envelope) {
-      for (const listener of unreadableListeners) listener(...envelope)
-    },
+    unreadable,
     role,
     contacts,
     gate,

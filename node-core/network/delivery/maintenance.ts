@@ -6,7 +6,7 @@ import { erasingTime } from '../../base/clock-check.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { changes } from '../../base/records/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
-import { HOUR } from '../../contract/durations.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Contacts } from './contacts.ts'
@@ -23,6 +23,8 @@ import { CARD_CHANGED, control, defineMessage } from './wire/message.ts'
 export const cardChanged = defineMessage(CARD_CHANGED, control.noContent, z.object({}))
 /** After a long absence, expired keys are deleted this soon after another clock has confirmed the date. */
 const CLOCK_POLL_MS = 10_000
+/** Friends may need this long to read a claim. It also limits how often a contact can cause one. */
+const CLAIM_GAP_MS = 7 * DAY
 const ROWS_BETWEEN_SWEEPS = 10_000
 
 interface MaintenanceDeps {
@@ -45,6 +47,11 @@ export interface Maintenance {
   /** Makes this node the home node, and tells the account's contacts. */
   becomeHome(account: Did): Promise<void>
   keepHomeRole(account: Did, former: Did): Promise<void>
+  /**
+   * Call it when a contact's envelope of this date could not be read. Another computer may have taken over without this one hearing
+   * of it, and contacts prefer that computer's card and keys. A new claim outranks that card.
+   */
+  repeatClaim(account: Did, time: number): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
   grew(account: Did, rows: number): void
   /** Stops the work for an account that is closing. */
@@ -149,6 +156,10 @@ export function createMaintenance(
       if (await identities.isRevoked(account, former)) return review(account)
       if ((await identities.describeHome(account)).device === former && (await identities.canSign(account)))
         await withAllowance('protective', () => claimHome(account))
+    },
+    async repeatClaim(account, time) {
+      const identity = await identities.get(account)
+      if (identity?.here && time > identity.home.term + CLAIM_GAP_MS) await withAllowance('control', () => claimHome(account))
     },
     start() {
       started = true

@@ -6,6 +6,7 @@
  * - In the end, everyone holds every post.
  */
 import assert from 'node:assert/strict'
+import { parseCard } from '../../../node-core/network/delivery/wire/card.ts'
 import { chanceOf, DAY, HOUR } from './chance.ts'
 import { type PreparedComputers, startComputerWorld, textsOn } from './computer-world.ts'
 import type { Image, Machine } from './machine.ts'
@@ -31,17 +32,24 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
   let written: { text: string; writer: Machine; step: number }[] = []
   /** When a machine read mail from an account, and that mail's date. */
   let heard: { by: string; from: string; read: number; sent: number }[] = []
+  /** Visits of a computer that has missed a later switch. Friends prefer the other computer's card, so these end no silence. */
+  const outranked: { from: number; until: number }[] = []
+  let latestTerm = 0
   const backedUpKeys: Uint8Array[] = []
 
   async function visit<T>(machine: Machine, work?: () => Promise<T>): Promise<T> {
     if (!machine.node) await machine.start()
     const { delivery, context } = nodeOf(machine)
     delivery.onContact((_, from, sent = 0) => heard.push({ by: machine.name, from, sent, read: context.clock.now() }))
+    const from = context.clock.now()
     return await world.visit(machine, async () => {
       await decide(machine, 'keep')
       const result = await work?.()
       await world.wait(11_000)
       await thief.takeLastingKeys(machine)
+      const term = machine.did === desktop.did ? parseCard((await delivery.card(machine.did)).bytes).term : latestTerm
+      if (term < latestTerm) outranked.push({ from: from - 60_000, until: context.clock.now() + 60_000 })
+      latestTerm = Math.max(latestTerm, term)
       return result as T
     })
   }
@@ -54,8 +62,14 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
     const withBackups = (await thief.open(backedUpKeys)).filter(({ hasContent }) => hasContent)
     for (const one of withBackups) {
       const earlier = heard.filter(({ by, from, read }) => by === one.sender && from === one.to && read < one.time - 60_000)
-      const silence = one.time - Math.max(start, ...earlier.map(({ sent }) => sent))
-      assert(one.kind === 'envelope' && silence >= SILENCE_MS, `Opened: backups open ${describe(one)}`)
+      const dates = earlier
+        .map(({ sent }) => sent)
+        .filter((sent) => !outranked.some(({ from, until }) => from <= sent && sent <= until))
+      const silence = one.time - Math.max(start, ...dates)
+      assert(
+        one.kind === 'envelope' && silence >= SILENCE_MS,
+        `Opened: backups open ${describe(one)} for ${world.machines.find(({ did }) => did === one.to)?.name}, after ${(silence / DAY).toFixed(0)} days of silence`,
+      )
     }
     const declared = new Set(withBackups.map(({ bytes }) => bytes))
     const withDisk = (await thief.open(await keysOnDisk(machine))).filter((one) => one.hasContent && !declared.has(one.bytes))
