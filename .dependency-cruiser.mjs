@@ -22,7 +22,7 @@ const layers = {
 const featureLayers = ['base', 'account', 'library', 'network', 'social', 'assistants', 'operations']
 const belowFeatures = ['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']
 // File helpers without a port, used for backups and account records.
-const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|lock))'
+const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|kept-store|lock))'
 const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 
 const ownerScopeUsers = [

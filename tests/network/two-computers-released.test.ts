@@ -68,3 +68,24 @@ it.for(['0.2.0', '0.4.0', '0.8.0'] as const)(
     })
   },
 )
+
+it('stops using the lasting key for a computer that is upgraded from 0.8.0', { timeout: 300_000 }, async (context) => {
+  for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
+  await using relay = await mailRelay()
+  const settings = { mail: true }
+  await using desktop = await userOn(await mailMachine([relay]), 'ada', undefined, settings)
+  await connectedToMail(desktop, 1)
+  const old = await trusting([relay], await releasedMachine({}, releases['0.8.0']))
+  await followNode(old, desktop.machine, desktop.origin)
+  await using laptop = await userOn(old, 'ada', undefined, settings)
+  const listed = async () => (await desktop.call('computers.list', {})).items
+  await soon(listed).toMatchObject([{ lastingKey: true }])
+  await laptop.stop()
+
+  await using current = await mailMachine([relay])
+  const upgradedAt = Date.now()
+  await using _upgraded = await current.serve(['--allow-loopback-peers'], { data: old.data })
+  const state = async () =>
+    (await listed()).map(({ lastingKey, lastHeard }) => ({ lastingKey, isHeard: (lastHeard ?? 0) > upgradedAt }))
+  await soon(state).toEqual([{ lastingKey: undefined, isHeard: true }])
+})

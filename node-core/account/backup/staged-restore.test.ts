@@ -9,7 +9,7 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
 import { stageRestore } from '../../app/restore/restore-in-place.ts'
 import { newPhrase } from '../../crypto/phrase.ts'
-import { applyStagedRestore, clearRestoreNotice, readRestoreNotice } from './staged-restore.ts'
+import { applyStagedRestore, clearRestoreNotice, readRestoreNotice, setStoreAside } from './staged-restore.ts'
 
 let data: string
 beforeEach(() => {
@@ -79,6 +79,22 @@ it('replaces the database only when a prepared restore is applied, and moves the
   expect(await didIn(data)).not.toBe(first)
   expect(await didIn(join(data, aside))).toBe(first)
   expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
+})
+
+it.each([
+  ['a restore', () => stageRestore(partsFor(newPhrase(random)), undefined).then(() => applyStagedRestore(data, keepKeys))],
+  ['a server’s restore', () => setStoreAside(data, aside, true)],
+])('leaves no period key in the database that %s moves aside', async (_, moveAside) => {
+  const key = Buffer.from('a private period key')
+  {
+    await using storage = await openSqliteStorage({ directory: data, migrations })
+    await storage.transaction((tx) => tx.run('INSERT INTO period_key VALUES (1, ?, 0, ?)', [random(16), key]))
+  }
+  expect((await readFile(join(data, 'store.db'))).includes(key)).toBe(true)
+  await moveAside()
+  const files = await filesIn(join(data, aside))
+  expect(Object.keys(files)).toContain('store.db')
+  expect(Object.values(files).join().includes(key.toString())).toBe(false)
 })
 
 it('leaves the data directory unchanged when preparing a restore fails or is interrupted', async () => {

@@ -1,7 +1,7 @@
 /**
  * Replaces the store at startup with one staged by `app/restore/restore-in-place.ts` or `app/pairing/replace-account.ts`.
  * Invariants: the current store is untouched until staging completes. The next start discards incomplete staging and resumes
- * an interrupted swap. The previous store is kept.
+ * an interrupted swap. The previous store is kept, without its period keys.
  */
 import { copyFile, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -55,6 +55,7 @@ export async function setStoreAside(dataDirectory: string, name: string, withKey
   await makeFolder(aside)
   if (!withKeys) await unlessMissing(copyFile(join(dataDirectory, keyFile), join(aside, keyFile)))
   for (const one of names) await move(join(dataDirectory, one), join(aside, one))
+  await deletePeriodKeys(aside)
   await rename(aside, join(dataDirectory, name))
   await syncFolder(dataDirectory)
 }
@@ -89,6 +90,7 @@ export async function applyStagedRestore(
       await makeFolder(aside)
       for (const name of storeFiles) await move(join(dataDirectory, name), join(aside, name))
       for (const name of keyFiles) await unlessMissing(copyFile(join(dataDirectory, name), join(aside, name)))
+      await deletePeriodKeys(aside)
       await syncFolder(aside)
       await rename(arrived, settling)
       await syncFolder(dataDirectory)
@@ -122,5 +124,10 @@ export async function readRestoreNotice(dataDirectory: string): Promise<string |
 /** Marks the restore notice as shown. */
 export const clearRestoreNotice = (dataDirectory: string): Promise<void> =>
   rm(join(dataDirectory, restoreNoticeFile), { force: true })
+
+async function deletePeriodKeys(folder: string): Promise<void> {
+  const { deletePeriodKeysIn } = await import('../../adapters/storage-sqlite/kept-store.ts')
+  await deletePeriodKeysIn(join(folder, 'store.db'))
+}
 
 const move = (from: string, to: string): Promise<void> => unlessMissing(rename(from, to))

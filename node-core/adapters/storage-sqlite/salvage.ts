@@ -12,6 +12,7 @@ import { makeCopy } from './copy.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateDirectory, makePrivateFile, removeStore, storeFiles } from './files.ts'
 import { ensureFree } from './free-disk.ts'
+import { deletePeriodKeysIn } from './kept-store.ts'
 import { migrate, newestVersion, schemaVersion } from './migrate.ts'
 
 /** Without all rows of these, the store would open as another account, or fork its chains. */
@@ -43,7 +44,10 @@ export async function salvageStore(directory: string, migrations: readonly Migra
     for (const table of incomplete.length > 0 ? incomplete : ['']) list.run(table)
     if (incomplete.length > 0 || isUpgraded) {
       await makePrivateDirectory(damaged)
-      await makeCopy(join(damaged, `store-${Date.now()}.db`), size, async (path) => void (await from.backup(path)))
+      await makeCopy(join(damaged, `store-${Date.now()}.db`), size, async (path) => {
+        await from.backup(path)
+        await deletePeriodKeysIn(path)
+      })
     }
     await to.backup(store, { progress: () => ALL_PAGES })
   } catch (error) {
