@@ -12,7 +12,7 @@ import { type PreparedComputers, startComputerWorld, textsOn } from './computer-
 import type { Image, Machine } from './machine.ts'
 import { decide, deviceOf, faultsLoggedBy, nodeOf } from './own-computers.ts'
 import { createThief, keysInBackup, keysOnDisk } from './thief.ts'
-import { trace } from './trace.ts'
+import { trace, watchTraffic } from './trace.ts'
 
 const STEPS = 14
 const MAX_ROUNDS = 4
@@ -42,6 +42,7 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
     const { delivery, context } = nodeOf(machine)
     delivery.onContact((_, from, sent = 0) => heard.push({ by: machine.name, from, sent, read: context.clock.now() }))
     const from = context.clock.now()
+    const traffic = watchTraffic(machine, world.machines)
     return await world.visit(machine, async () => {
       await decide(machine, 'keep')
       const result = await work?.()
@@ -50,6 +51,7 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
       const term = machine.did === desktop.did ? parseCard((await delivery.card(machine.did)).bytes).term : latestTerm
       if (term < latestTerm) outranked.push({ from: from - 60_000, until: context.clock.now() + 60_000 })
       latestTerm = Math.max(latestTerm, term)
+      trace(`Day ${((from - start) / DAY).toFixed(1)}, ${machine.name}: ${traffic.join(' ')}`)
       return result as T
     })
   }
