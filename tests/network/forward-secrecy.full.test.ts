@@ -37,8 +37,8 @@ const shareWith = async (from: Machine, to: Machine, comment: string): Promise<s
   (await from.call('shares.create', { comment, policy: { people: [to.did] } })).id
 const problemsOn = async ({ call }: Machine) => (await call('problems.list', {})).items
 
-/** Seed 3 has an absence of 200 days. In seed 5, keys were kept by a computer whose clock nobody confirmed. */
-it.each([3, 5, ...Array.from({ length: sized(0, 50) }, (_, n) => 100 + testSeed + n)])(
+/** Seed 3 has an absence of 200 days. Seed 5 found keys that waited for a confirmed clock, and 58 a post lost after a restore. */
+it.each([3, 5, 58, ...Array.from({ length: sized(0, 50) }, (_, n) => 100 + testSeed + n)])(
   'opens no recorded mail with a backup, and none older than 62 days with a disk (DELIVERY_SEED=%i)',
   async (seed) => void (await runSecrecySchedule(prepared, seed)),
 )

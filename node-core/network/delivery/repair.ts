@@ -12,7 +12,7 @@ import type { Charge } from './answers/upload-limit.ts'
 import type { Contacts } from './contacts.ts'
 import type { LastHeard } from './last-heard.ts'
 import type { Outbox } from './outbound/outbox.ts'
-import { outboxMessages, outcomes } from './outbound/outbox-records.ts'
+import { confirmations, outboxMessages, outcomes } from './outbound/outbox-records.ts'
 import type { QueueRow } from './outbound/rows.ts'
 import type { Sender } from './outbound/sender.ts'
 import { Parked } from './parking.ts'
@@ -71,10 +71,12 @@ export function createRepair(
 
   async function unconfirmedByRecipient(account: Did): Promise<Map<string, Unconfirmed[]>> {
     const found = new Map<string, Unconfirmed[]>()
-    for (const { value } of (await records(account).list(outcomes, { limit: SCANNED })).items) {
+    for (const { key, value } of (await records(account).list(outcomes, { limit: SCANNED })).items) {
       const { id, type, stream, onItsWay, overdue = [] } = value
       const failed = new Set(value.failed.map(([who]) => who))
-      for (const who of new Set([...onItsWay, ...overdue, ...failed])) {
+      // A former home node's late note can outlast the receipt that the new one got.
+      const confirmed = new Set((await records(account).get(confirmations, key))?.by)
+      for (const who of new Set([...onItsWay, ...overdue, ...failed]).difference(confirmed)) {
         if (!found.has(who)) found.set(who, [])
         found.get(who)?.push({ id, type, stream, state: failed.has(who) ? 'failed' : 'queued' })
       }
@@ -112,7 +114,9 @@ export function createRepair(
       return (await sender.transmit(account, to, payload, deps.stopping, { mailbox: true, purpose: 'repair' })).mailed === true
     },
     unconfirmed: async (account, who) =>
-      (await records(account).cached([outcomes], 'by recipient', () => unconfirmedByRecipient(account))).get(who) ?? [],
+      (await records(account).cached([outcomes, confirmations], 'by recipient', () => unconfirmedByRecipient(account))).get(
+        who,
+      ) ?? [],
     confirm: (account, who, id) => outbox.settle(account, who, [{ id }]),
     async lateReceipts(account) {
       const parameters = [accountOf(account).id, clock.now() - DAY]
