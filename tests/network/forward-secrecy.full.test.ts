@@ -128,6 +128,22 @@ it('names the sender of mail that a restored node cannot read, until that sender
   })
 })
 
+it('stops naming a sender who stays away once the mail is 30 days old', async () => {
+  await using world = start()
+  const { desktop, bo, visit } = world
+  const { phrase, backup } = await visit(bo, async () => ({
+    ...(await bo.call('account.phrase', {})),
+    backup: await bo.backUp(),
+  }))
+  await visit(desktop, () => shareWith(desktop, bo, 'While restoring'))
+  await bo.restore(backup, phrase)
+  const awaited = () => visit(bo, async () => (await bo.call('reconcile.status', {})).awaited)
+  await visit(bo)
+  expect(await awaited()).toHaveLength(1)
+  await world.wait(31 * DAY)
+  expect(await awaited()).toEqual([])
+})
+
 it('reconnects a computer that was restored from a backup whose keys have all run out', async () => {
   await using world = start()
   const { desktop, laptop, bo, cy, thief, visit } = world

@@ -2,6 +2,7 @@
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { reconcile as methods } from '../../contract/api/social/reconcile.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
@@ -28,6 +29,8 @@ const REQUESTS_PER_HOUR = 600
 /** Files follow their message, and are asked for once no piece has come for this long. A stop ends this wait. */
 const FILE_GRACE_MS = 20_000
 const MAX_AWAITED_LISTED = 20
+/** The user can do nothing about a sender who stays away, so the notice ends. The node still asks. */
+const AWAITED_SHOWN_MS = 30 * DAY
 const EXCHANGE_TYPES = [summaryMessage, pageMessage, pageRequest, marksRequest].map(({ type }) => type)
 
 interface ReconcileDeps {
@@ -143,8 +146,13 @@ export function createReconcile(
     }),
   )
   async function awaitedBy(account: Did): Promise<Person[]> {
-    const open = (await asking.questions(account)).values().filter(({ unreadable }) => unreadable?.isAwaited)
-    return await Promise.all([...open.take(MAX_AWAITED_LISTED)].map(({ peer }) => deps.person(account, peer)))
+    const awaited: Person[] = []
+    for (const { peer, unreadable } of (await asking.questions(account)).values()) {
+      const isShown = unreadable?.isAwaited && clock.now() < unreadable.time + AWAITED_SHOWN_MS
+      if (isShown && awaited.length < MAX_AWAITED_LISTED && !(await deps.isBlocked(account, peer)))
+        awaited.push(await deps.person(account, peer))
+    }
+    return awaited
   }
   context.problems.derive(async (account) => {
     const names = (await awaitedBy(account)).map(({ name }) => name)
