@@ -1,11 +1,12 @@
 /**
  * What deletions, and the background work after an import, cost a node with `--size` generated chats and a node with ten times as
  * many. No assistant is set up. `--short` uses chats of four short messages, which import much faster. A deletion includes its purge.
- * Linux only.
+ * The cost rightly grows until the index's segments are full, so its growth is judged only from `--size 5000`. Linux only.
  */
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { defaultMergePolicy } from '../../node-core/library/search/merge/merge-plan.ts'
 import { lookInto } from '../kit/store/opened-store.ts'
 import { seededChoices, zipfOf } from './kit/chance.ts'
 import { generatedExport, runFolder } from './kit/exports.ts'
@@ -16,7 +17,9 @@ import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
 import { afterIdleWork, bytesWrittenBy, quiet } from './kit/stored.ts'
 
-const targets = { growth: 1.5, afterImport: 0.15 }
+const targets = { growth: 1.5, afterImport: 0.15, segment: defaultMergePolicy.maxDocuments }
+/** A library of this many chats consists mostly of full segments. */
+const GROWTH_FROM = 5000
 const { size, seed, rounds, has } = readOptions({ size: 5000, seed: 7, rounds: 3 }, ['short'])
 
 function shortExport(chats: number, path: string): string {
@@ -57,6 +60,13 @@ async function deleteAll(node: Served, data: string, ids: readonly string[]): Pr
   await quiet(node)
 }
 
+function largestSegment(data: string): number {
+  const db = lookInto(data)
+  const documents = db.prepare('SELECT max(documents) FROM search_segment').pluck().get()
+  db.close()
+  return Number(documents)
+}
+
 async function measure(chats: number) {
   using cleanup = new DisposableStack()
   const folder = cleanup.adopt(await runFolder('deletion'), (path) => rmSync(path, { recursive: true }))
@@ -70,6 +80,7 @@ async function measure(chats: number) {
     const imported = await costOf(node, () => importInto(node, file))
     const afterImport = await costOf(node, () => afterIdleWork(node))
     const storeMegabytes = rounded(statSync(join(data, 'store.db')).size / 1e6)
+    const segment = largestSegment(data)
     const ids = await conversationIds(node, chats)
     const selection = ids.splice(0, Math.min(100, chats / 2))
     const deleteOne = (at: number) => costOf(node, () => deleteAll(node, data, ids.splice(Math.floor(at * ids.length), 1)))
@@ -84,6 +95,7 @@ async function measure(chats: number) {
     const figures = {
       chats,
       storeMegabytes,
+      largestSegment: segment,
       imported,
       afterImport: { ...afterImport, ofImport: rounded(afterImport.ms / imported.ms) },
       deleteFirst,
@@ -100,14 +112,18 @@ async function measure(chats: number) {
 }
 
 const [small, large] = [await measure(size), await measure(10 * size)]
+const judgesGrowth = size >= GROWTH_FROM
+const growth = judgesGrowth ? `≤ ${targets.growth}×` : `not judged below --size ${GROWTH_FROM}`
 printFigures({
   name: 'deletion-cost',
   size,
   unit: 'MB written to delete one chat in the larger library, against the smaller',
   ours: large.deleteOne.megabytes,
   limit: small.deleteOne.megabytes,
-  target: `≤ ${targets.growth}×; the work after the larger import ≤ ${targets.afterImport}× its CPU time`,
+  target: `${growth}; segments of ≤ ${targets.segment} texts; the work after the larger import ≤ ${targets.afterImport}× its CPU time`,
   ok:
-    large.deleteOne.megabytes <= targets.growth * small.deleteOne.megabytes && large.afterImport.ofImport <= targets.afterImport,
+    (!judgesGrowth || large.deleteOne.megabytes <= targets.growth * small.deleteOne.megabytes) &&
+    large.largestSegment <= targets.segment &&
+    large.afterImport.ofImport <= targets.afterImport,
   details: { small, large },
 })

@@ -1,17 +1,21 @@
 /** A purge waits for more deletions. These nodes have no timers, so only what must not wait can start it. */
 import { cpSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { FACTS_COLLECTION } from '../../node-core/library/sessions/stored-credentials.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { backUp } from '../kit/nodes/restores.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { placesOf, plantedChat } from '../kit/social/planted-chat.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
 
 const planted = plantedChat('razorbill')
 /** The index stores a word without the letters that it shares with the one before. */
 const inIndex = async (node: SocialNode) =>
   (await placesOf(node, ['razorbill'])).filter((place) => place.endsWith('in search_block'))
 
-async function afterDeletion(): Promise<SocialNode> {
+const importChat = async (node: SocialNode) => (await planted.importInto(node)).conversation
+
+async function afterDeletion(add = importChat): Promise<SocialNode> {
   let hasTimers = true
   const node = await socialNode({
     after(milliseconds, run) {
@@ -19,7 +23,7 @@ async function afterDeletion(): Promise<SocialNode> {
       return () => clearTimeout(timer)
     },
   })
-  const { conversation } = await planted.importInto(node)
+  const conversation = await add(node)
   hasTimers = false
   await node.call('conversations.delete', { conversation })
   expect(await inIndex(node)).not.toEqual([])
@@ -28,6 +32,20 @@ async function afterDeletion(): Promise<SocialNode> {
 
 it('erases deleted words before it makes a backup', async () => {
   await using node = await afterDeletion()
+  await using _backup = await backUp(node)
+  expect(await placesOf(node, ['razorbill'])).toEqual([])
+})
+
+it('erases a deleted session’s summary before it makes a backup', async () => {
+  await using node = await afterDeletion(async (node) => {
+    const session = claudeSession(testFolder())
+    session.turn('Count each razorbill', 'Seven razorbills nest here.')
+    const conversation = await session.importInto(node)
+    await node.call('conversations.summary', { conversation })
+    await node.node.idle()
+    return conversation
+  })
+  expect(await placesOf(node, ['razorbill'])).toContain(`razorbill in cached ${FACTS_COLLECTION}`)
   await using _backup = await backUp(node)
   expect(await placesOf(node, ['razorbill'])).toEqual([])
 })

@@ -5,26 +5,29 @@ import { DAY, HOUR } from '../../node-core/contract/durations.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { FACTS_COLLECTION } from '../../node-core/library/sessions/stored-credentials.ts'
 import { testFolder } from '../kit/cleanup.ts'
+import { type ConnectorNode, connectorNode } from '../kit/nodes/connector-node.ts'
 import { idleTimers } from '../kit/nodes/idle-timers.ts'
-import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import type { SocialNode } from '../kit/nodes/social-node.ts'
 import { plantedChat } from '../kit/social/planted-chat.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
 const { after, runIdleWork } = idleTimers()
 let ahead: number
+let apps: ConnectorNode
 let ada: SocialNode
 let chat: ConversationId
 beforeEach(async () => {
   const home = testFolder()
   ahead = HOUR
-  ada = await socialNode({ home, after, clock: { now: () => Date.now() + ahead, monotonic: () => performance.now() } })
+  apps = await connectorNode({ home, after, clock: { now: () => Date.now() + ahead, monotonic: () => performance.now() } })
+  ada = apps.node
   const session = claudeSession(home)
   session.turn('Count the terns', 'Seven.')
   await session.importInto(ada)
   chat = (await plantedChat('auk').importInto(ada)).conversation
 })
 afterEach(async () => {
-  await ada.close()
+  await apps[Symbol.asyncDispose]()
   expect(ada.errors).toEqual([])
 })
 
@@ -61,6 +64,19 @@ it('starts scanning when an agent is set up', async () => {
   await readAhead()
   await ada.call('agents.set-up', { target: 'claude-code', on: true, reads: 'sessions' })
   expect(await readAhead()).toEqual(['summary', 'session'])
+})
+
+it('starts scanning when all agents are set up, but not when only their folders are watched', async () => {
+  await ada.call('agents.set-up-all', { reads: 'sessions', programs: false })
+  expect(await readAhead()).toEqual(['summary'])
+  await ada.call('agents.set-up-all', { reads: 'sessions', folders: false })
+  expect(await readAhead()).toEqual(['summary', 'session'])
+})
+
+it('starts scanning when an app signs in, before its first call', async () => {
+  await readAhead()
+  await apps.signIn({ reads: 'all' })
+  expect(await readAhead()).toEqual(['summary', 'session', 'chat'])
 })
 
 it('scans a private chat only at the first call after Private is lifted', async () => {
