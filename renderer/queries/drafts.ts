@@ -1,6 +1,7 @@
 /**
  * Half-written messages, notes and posts. The node keeps them encrypted, so they survive a reload without reaching browser storage.
- * Until the node has a text, it is among the window's unsaved drafts. Never use this for a phrase, a passphrase or an invite link.
+ * Until the node has a text, it is among the window's unsaved drafts. So is a text with a recovery phrase or an invite link, which
+ * the node does not keep. It cannot recognize a passphrase, so never use this for a field that asks for one.
  */
 import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useReducer } from 'react'
@@ -47,9 +48,10 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
         queries.setQueryData(queryKey, text)
       }
       async function send(): Promise<void> {
-        await call(drafts['drafts.set'], { place, text })
+        const { withheld } = await call(drafts['drafts.set'], { place, text })
         if (timers.get(place) !== timer) return
         timers.delete(place)
+        if (withheld) return
         remember()
         unsavedDrafts.write(place, '')
       }

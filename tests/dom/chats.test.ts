@@ -103,3 +103,28 @@ it('restores an unsent message after a reload, but not one that was sent', async
   await say('A whole sentence')
   await expect.poll(stored).toBe('')
 })
+
+it('keeps an unsent invite link in its field, but not on the node', async () => {
+  const stored = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
+  const message = `Pass this on: ${await ada.invite()}`
+  await openAfter(bo, 'May I bring Cy?')
+  await fill(field(), 'Pass this on')
+  await expect.poll(stored).toBe('Pass this on')
+  await fill(field(), message)
+  await expect.poll(stored).toBe('')
+  expect((await field()).value).toBe(message)
+  await user.keyboard('{Enter}')
+  await bo.seesLast(chat, message)
+})
+
+const phrase = 'orbit walnut harbor velvet canyon ribbon lemon oyster puzzle timber saddle glove'
+it.each([
+  ['a recovery phrase', `Keep this: ${phrase}`],
+  ['a phrase on several lines of a note', JSON.stringify({ target: phrase.replaceAll(' ', '\n') })],
+  ['a pairing link', 'Open vivim://pair/abcdef'],
+  ['a server’s invitation', 'https://host.example/#join=abcdef'],
+])('saves no draft with %s', async (_, text) => {
+  await ada.call('drafts.set', { place: 'note', text: text.slice(0, 10) })
+  expect(await ada.call('drafts.set', { place: 'note', text })).toEqual({ withheld: true })
+  expect(await ada.call('drafts.get', { place: 'note' })).toEqual({ text: '' })
+})

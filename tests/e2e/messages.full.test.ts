@@ -95,8 +95,7 @@ it('delivers files and library conversations sent in a chat, without their text 
   await writeFile(path, shortExport())
   await ada.machine.done(['import', path])
   const [hit] = (await ada.call('search.find', { q: 'Lisbon' })).items
-  // By keyboard, because the toast of a slow import covers the button.
-  await ada.page.getByRole('button', { name: 'Send from library' }).press('Enter')
+  await press(ada.page, 'Send from library')
   const dialog = ada.page.getByRole('dialog')
   await press(dialog, hit?.conversation?.title ?? '')
   await dialog.getByRole('region').getByText('Lisbon').first().waitFor()

@@ -94,7 +94,8 @@ describe('credentials', () => {
   })
 
   it('are removed from a continued session', async () => {
-    expect(leaked(await ada.call('continuations.prepare', { id: conversation }))).toEqual([])
+    for (const whole of [false, true])
+      expect(leaked(await ada.call('continuations.prepare', { id: conversation, whole }))).toEqual([])
   })
 
   it('are returned if the user asks for them', async () => {

@@ -5,20 +5,29 @@ import { ZipFile } from 'yazl'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { createExtensionFolder } from './extension-folder.ts'
 
-/** A VIVIM of this version, whose extension has a script named after the version. */
+/** A VIVIM of this version, whose extension has a script with the version as its text. */
 async function installed(home: string, version: string) {
   const page = testFolder()
   const zip = new ZipFile()
   zip.addBuffer(Buffer.from(JSON.stringify({ name: 'VIVIM', version })), 'manifest.json')
-  zip.addBuffer(Buffer.from('script'), `${version}.js`)
+  zip.addBuffer(Buffer.from(version), 'script.js')
   zip.end()
   await writeFile(join(page, 'vivim-extension.zip'), zip.outputStream)
   return { page, ...createExtensionFolder({ home, page, version }) }
 }
-const filesIn = async (home: string) => (await readdir(home, { recursive: true })).map((path) => path.replace('\\', '/')).sort()
-const extension = (version: string) => ['VIVIM extension', `VIVIM extension/${version}.js`, 'VIVIM extension/manifest.json']
+/** The texts of the files in `home` by their paths, and null for its folders. */
+async function filesIn(home: string) {
+  const paths = (await readdir(home, { recursive: true })).map((path) => path.replaceAll('\\', '/'))
+  const texts = await Promise.all(paths.map((path) => readFile(join(home, path), 'utf8').catch(() => null)))
+  return Object.fromEntries(paths.map((path, at) => [path, texts[at]]))
+}
+const extension = (version: string) => ({
+  'VIVIM extension': null,
+  'VIVIM extension/script.js': version,
+  'VIVIM extension/manifest.json': expect.stringContaining(version),
+})
 
-it('replaces the whole folder after an update', async () => {
+it('replaces the extension after an update', async () => {
   const home = testFolder()
   expect(await (await installed(home, '0.9.0')).write()).toBe(join(home, 'VIVIM extension'))
   await (await installed(home, '0.10.0')).update()
@@ -28,7 +37,7 @@ it('replaces the whole folder after an update', async () => {
 it('makes no folder for a user who has not asked for one', async () => {
   const home = testFolder()
   await (await installed(home, '0.9.0')).update()
-  expect(await filesIn(home)).toEqual([])
+  expect(await filesIn(home)).toEqual({})
 })
 
 it('keeps the extension of a newer VIVIM on the same computer', async () => {
@@ -62,4 +71,31 @@ it('refuses to replace a folder of that name with other files', async () => {
   await writeFile(own, 'mine')
   await expect((await installed(home, '0.9.0')).write()).rejects.toMatchObject({ code: 'already-there' })
   expect(await readFile(own, 'utf8')).toBe('mine')
+})
+
+it('refuses to replace a file of that name', async () => {
+  const home = testFolder()
+  await writeFile(join(home, 'VIVIM extension'), 'mine')
+  await expect((await installed(home, '0.9.0')).write()).rejects.toMatchObject({ code: 'already-there' })
+  expect(await filesIn(home)).toEqual({ 'VIVIM extension': 'mine' })
+})
+
+it.each(['0.9.0', '0.10.0'])('keeps the user’s own files in the folder when it writes version %s over 0.9.0', async (version) => {
+  const home = testFolder()
+  const folder = await (await installed(home, '0.9.0')).write()
+  await mkdir(join(folder, 'notes'))
+  await writeFile(join(folder, 'notes', 'steps.txt'), 'mine')
+  await (await installed(home, version)).write()
+  const own = { 'VIVIM extension/notes': null, 'VIVIM extension/notes/steps.txt': 'mine' }
+  expect(await filesIn(home)).toEqual({ ...extension(version), ...own })
+})
+
+it('brings back the user’s own files after a replacement that stopped before it had moved them', async () => {
+  const home = testFolder()
+  const current = await installed(home, '0.10.0')
+  await current.write()
+  await mkdir(join(home, '.VIVIM extension.old'))
+  await writeFile(join(home, '.VIVIM extension.old', 'notes.txt'), 'mine')
+  await current.update()
+  expect(await filesIn(home)).toEqual({ ...extension('0.10.0'), 'VIVIM extension/notes.txt': 'mine' })
 })

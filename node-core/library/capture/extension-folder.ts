@@ -1,8 +1,8 @@
 /**
  * Keeps the browser extension unpacked in a fixed folder. A browser derives an unpacked extension's identity from its path, so the
- * pairing survives an update. Invariant: the folder never holds files of two versions.
+ * pairing survives an update. Invariants: the extension's files change all at once, and no file of another name is deleted.
  */
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { lstat, readdir, readFile, rm, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { diskError, makeFolder, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
 import { rename } from '../../adapters/rename.ts'
@@ -24,8 +24,9 @@ export interface ExtensionFolder {
   update(): Promise<void>
 }
 
-/** Undefined unless the folder holds VIVIM's extension. */
+/** Undefined unless the folder holds VIVIM's extension. A link does not count, because it leads to a folder of the user's. */
 async function versionIn(folder: string): Promise<string | undefined> {
+  if (!(await lstat(folder).catch(() => undefined))?.isDirectory()) return undefined
   const manifest = parseOrUndefined(await readFile(join(folder, 'manifest.json'), 'utf8').catch(() => ''))
   return textAt(manifest, 'name') === 'VIVIM' ? (textAt(manifest, 'version_name') ?? textAt(manifest, 'version')) : undefined
 }
@@ -45,21 +46,34 @@ export function createExtensionFolder({ home, page, version }: ExtensionPlace): 
   const exclusive = createLocks()
   const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true })
 
+  /** Moves what the user had put into the previous folder to the current one, and then deletes the previous one. */
+  async function removePrevious(): Promise<void> {
+    if (!(await lstat(previous).catch(() => undefined))) return
+    const current = await readdir(folder)
+    for (const name of await readdir(previous))
+      if (!current.includes(name)) await rename(join(previous, name), join(folder, name))
+    await remove(previous)
+  }
+
   async function replace(): Promise<void> {
     const zipFile = page && (await readFile(join(page, 'vivim-extension.zip')).catch(() => undefined))
     if (!zipFile) throw new VivimError('not-found', 'This copy of VIVIM was built without the browser extension.')
     const isInstalled = (await versionIn(folder)) !== undefined
-    if (!isInstalled && (await readdir(folder).catch(() => [])).length > 0)
+    // This removes only an empty folder.
+    if (!isInstalled) await rmdir(folder).catch(() => {})
+    if (!isInstalled && (await lstat(folder).catch(() => undefined)))
       throw new VivimError('already-there', `${folder} holds other files. Move them, and try again.`)
     try {
       await remove(next)
       await unpack(zipFile, next)
       // A rename cannot replace a folder. If the node stops between the two, `update` finds the previous one.
-      await remove(isInstalled ? previous : folder)
-      if (isInstalled) await rename(folder, previous)
+      if (isInstalled) {
+        await removePrevious()
+        await rename(folder, previous)
+      }
       await rename(next, folder)
       await syncFolder(dirname(folder))
-      await remove(previous)
+      await removePrevious()
     } catch (error) {
       throw diskError(error)
     }
@@ -76,6 +90,7 @@ export function createExtensionFolder({ home, page, version }: ExtensionPlace): 
       exclusive(folder, async () => {
         const installed = await versionIn(folder)
         if (page && (installed ? isOlderVersion(installed, version) : await versionIn(previous))) await replace()
+        else if (installed) await removePrevious()
       }),
   }
 }

@@ -5,6 +5,7 @@ export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } 
 export { bareSecrets, bareSecretsIn, dependsOnEarlier } from './bare-secrets.ts'
 export { type AssistantText, type Checked, fromChecked, ownText } from './checked.ts'
 export { findCredentials, removeCredentials } from './credentials.ts'
+export { findPhrases } from './detect/phrases.ts'
 export { type ExcerptSource, excerptSourceIn, excerptSourceOf } from './excerpt-source.ts'
 export type { Field } from './field.ts'
 export { isJson } from './is-json.ts'

@@ -3,7 +3,10 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { Sweep } from '../../base/sources/index.ts'
 import type { drafts } from '../../contract/api/social/drafts.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { isComputerLink } from '../../contract/pairing.ts'
 import { closedAmong, requireOpenPosts, type Scope } from '../../contract/scope.ts'
+import { findInvite } from '../../contract/social/invite-text.ts'
+import { findPhrases } from '../../library/redaction/index.ts'
 
 interface Draft {
   text: string
@@ -13,6 +16,14 @@ interface Draft {
 
 /** The conversation, if the place is that of its new notes. */
 const conversationsOf = ({ place }: Pick<Draft, 'place'>): string[] => /^note ([a-z\d]{26})$/.exec(place)?.slice(1) ?? []
+
+/** Whether it holds a recovery phrase, or a link that invites, pairs or signs in. */
+function grantsAccess(draft: string): boolean {
+  // Some drafts are JSON.
+  const text = draft.replaceAll(/\\[nrt]/g, ' ')
+  const hasLink = findInvite(text) !== undefined || isComputerLink(text) || /\/#(?:join|link|pair)=/.test(text)
+  return hasLink || findPhrases(text).length > 0
+}
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
 export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: Pick<Sweep, 'addCache'>): Feature<typeof drafts> {
@@ -46,8 +57,10 @@ export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: P
       async 'drafts.set'({ place, text }, { account, scope }) {
         const cache = await cacheOf(place, scope)
         const draft = { text, place, time: context.clock.now() }
-        await (text ? cache.put(account, place, draft) : cache.delete(account, place))
-        return {}
+        // The earlier draft goes too, because it may hold the beginning of the phrase.
+        const withheld = grantsAccess(text)
+        await (text && !withheld ? cache.put(account, place, draft) : cache.delete(account, place))
+        return withheld ? { withheld } : {}
       },
     },
   }

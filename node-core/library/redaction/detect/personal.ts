@@ -1,7 +1,7 @@
 /** Finds personal details: user and author names, bank and identity numbers, public addresses and private model names. */
 import { isIPv6 } from 'node:net'
+import { commonWords } from './phrases.ts'
 import { anyOf, before, matchSpans, occurrences, type Span } from './spans.ts'
-import { commonWords } from './tokens.ts'
 
 const slash = String.raw`(?:\\{0,4}/|\\{1,8})`
 const userName = String.raw`[\p{L}\d_](?:[\p{L}\d_.'@~-]{0,62}[\p{L}\d_])?`

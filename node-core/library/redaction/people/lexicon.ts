@@ -1,5 +1,5 @@
 /** Given names, ordinary words and well-known people. Most come from Faker, SCOWL and Stopwords ISO, which only the thread loads. */
-import { commonWords } from '../detect/tokens.ts'
+import { commonWords } from '../detect/phrases.ts'
 
 export interface Language {
   /** Its most frequent words, in lower case and with their accents. */
