@@ -21,7 +21,7 @@ describe('the API method definitions', () => {
       if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
       if (method.callers === 'open')
         expect(name).toMatch(
-          /^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|check-code|sign-up|recover)$|^extension\.info$/,
+          /^auth\.|^pairings\.(claim|progress|backup-key)$|^hosting\.(info|check-code|sign-up|recover)$|^extension\.info$/,
         )
       // Unknown fields are refused.
       expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
