@@ -29,7 +29,7 @@ export const pagePolicy = [
 /** sha256 of the one script in `renderer/public/artifact-still.html`, which the build copies to `artifact-live.html`; a test compares. */
 export const artifactScript = 'sha256-HIZkpgjXQE6BPcMZe3fYFWmO7h9SGvX/vpcCeKJlaRc='
 /** sha256 of the one script in `renderer/public/artifact-check.html`; a test compares. */
-export const checkScript = 'sha256-r6UGExsMOcWhbr46Vf8kgfCn6lmbgGWAVDO2SSwGbs4='
+export const checkScript = 'sha256-V1mWumOZ1kRHkql++IJGKNpHBgweqw6cTWa8uutN+p4='
 
 const artifactPolicy = (scripts: string): string =>
   [
