@@ -195,6 +195,18 @@ it('gives a member their account back for their own sheet', slow, async () => {
   expect(await notesOf(member)).toContain('Cy’s shopping list')
 })
 
+it('leaves its data in place when its key is away and it still has the link of its restore', slow, async () => {
+  await stop()
+  renameSync(keyFolder(), `${keyFolder()}.away`)
+  await run()
+  await soon(page).toContain('This server has backups, but not its data')
+  await stop()
+  rmSync(keyFolder(), { recursive: true, force: true })
+  renameSync(`${keyFolder()}.away`, keyFolder())
+  await run()
+  await soon(() => notesOf(member)).toContain('Cy’s shopping list')
+})
+
 it('restores a server that has lost only its key from a new laptop, which came from the same backups', slow, async () => {
   await onServer(member)('notes.create', { text: 'Cy after the first restore' })
   await onServer()('backups.run', {})

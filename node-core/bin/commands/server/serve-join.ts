@@ -39,7 +39,8 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   const { restore = false, expires = Infinity } = attempt(() => parseComputerLink(link ?? '')) ?? {}
   // A server that has its data needs no restore, and would only wait in vain for an answer to an expired link.
   const isNeedless = link === undefined || restore || (homeServer !== undefined && expires < Date.now())
-  const isJoined = async (): Promise<boolean> => (isNeedless || link === readSettings(dataDirectory)['join']) && (await hasData())
+  const isUsed = (): boolean => link === readSettings(dataDirectory)['join']
+  const isJoined = async (): Promise<boolean> => (isNeedless || isUsed()) && (await hasData())
   if (!(await firstUnusable(dataDirectory)) && (await isJoined())) return
 
   await using page = homeServer === undefined ? undefined : await listenForJoin(config, openLog(config))
@@ -68,8 +69,11 @@ export async function joinBeforeServing(context: Context, config: Config, genera
     try {
       if (await isJoined()) return
       if (restore && !page) throw new VivimError('bad-request', 'That link restores a home server. Add --home-server ADDRESS.')
-      if (restore !== (backups !== '') && !(await hasData())) {
-        show(restore ? 'no-backups' : 'backups', restore ? await nameOnHost(config, homeServerBackups ?? '') : '')
+      // The Compose file keeps the link of an earlier restore. That link must not move the data aside when only the key is away.
+      const mustWait = backups === '' ? restore : !restore || isUsed()
+      if (mustWait && !(await hasData())) {
+        if (backups === '') show('no-backups', await nameOnHost(config, homeServerBackups ?? ''))
+        else show('backups')
         await untilBackupsChange()
         continue
       }
