@@ -67,6 +67,7 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await page.getByRole('textbox', { name: 'Your reply' }).fill('Looks good')
   await press(page, 'Send')
   await page.getByText('Waiting for your computer').waitFor()
+  await soon(() => page.getByRole('textbox', { name: 'Your reply' }).inputValue()).toBe('')
   expect(await axeFindings(page)).toEqual([])
   // A post hides the tabs.
   await go(page, 'Back')
