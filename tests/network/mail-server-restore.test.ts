@@ -2,11 +2,13 @@
 import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, globSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { beforeEach, expect, it } from 'vitest'
 import { systemRandom as random, systemClock } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
+import { unlessMissing } from '../../node-core/adapters/optional-file.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { backupKeyOf } from '../../node-core/contract/backup-key.ts'
@@ -181,7 +183,9 @@ it('keeps neither the key of the backups nor the root key', slow, async () => {
   const keychain = await openFileKeychain({ directory: nas.data, passphrase, random })
   const entries = await Promise.all((await keychain.entries()).map((name) => keychain.get(name)))
   const files = readdirSync(nas.folder, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
-  const kept = [...entries, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name))), log]
+  // A running backup deletes its temporary files.
+  const contents = await Promise.all(files.map(({ parentPath, name }) => unlessMissing(readFile(join(parentPath, name)))))
+  const kept = [...entries, ...contents, log]
   expect(entries.length).toBeGreaterThan(0)
   for (const purpose of ['recovery', 'root'] as const) {
     const key = Buffer.from(deriveSeed(seedOf(phrase), purpose))
