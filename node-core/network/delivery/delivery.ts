@@ -257,7 +257,17 @@ export async function createDelivery(
     mailOnly: mailOnly.signal,
   })
   const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, groups })
-  const maintenance = createMaintenance(context, { identities, periodKeys, compareClock, role, contacts, outbox, tasks, tidy })
+  const maintenance = createMaintenance(context, {
+    identities,
+    periodKeys,
+    computers,
+    compareClock,
+    role,
+    contacts,
+    outbox,
+    tasks,
+    tidy,
+  })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
   const mailReplies = answerMailedRequests(context, { charge, inbox, contacts, gate, mailer, sender, tasks })

@@ -9,6 +9,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { DAY, HOUR } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { OwnComputers } from './computer-types.ts'
 import type { Contacts } from './contacts.ts'
 import type { HomeRole } from './home-role.ts'
 import { type Identities, identityCollections } from './identities.ts'
@@ -30,6 +31,7 @@ const ROWS_BETWEEN_SWEEPS = 10_000
 interface MaintenanceDeps {
   identities: Identities
   periodKeys: PeriodKeyStore
+  computers: Pick<OwnComputers, 'otherComputers'>
   compareClock(account: Did): void
   role: HomeRole
   contacts: Contacts
@@ -64,7 +66,7 @@ const cannotSendMessage =
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
-  { identities, periodKeys, compareClock, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
+  { identities, periodKeys, computers, compareClock, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -85,7 +87,9 @@ export function createMaintenance(
   }
   async function renewPeriodKeys(account: Did): Promise<void> {
     await deletePeriodKeys(account)
-    if ((await identities.canSign(account)) && !(await periodKeys.isAnnounced(account)))
+    // Nobody encrypts to a computer that neither is the home node nor gets mail from the others.
+    const isNeeded = (await identities.isHome(account)) || (await computers.otherComputers(account)).length > 0
+    if (isNeeded && (await identities.canSign(account)) && !(await periodKeys.isAnnounced(account)))
       await context.records(account).update((batch) => periodKeys.announce(batch, account))
   }
 

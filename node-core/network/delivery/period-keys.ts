@@ -130,7 +130,7 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
         const isNew = ({ period, privateKey }: PeriodSecret): boolean =>
           deletionTimeOf(period) > erasingTime(clock) && !held.some((key) => Buffer.compare(key.privateKey, privateKey) === 0)
         const copies = secrets.filter(isNew).map(({ period, privateKey }) => ({ ...x25519Of(privateKey), period }))
-        if (held.length < MAX_KEYS) await store(account, copies, held)
+        return held.length < MAX_KEYS && (await store(account, copies, held)).length > held.length
       }),
   }
 
