@@ -37,6 +37,7 @@ import { argumentsOf } from './options.ts'
 import { createPreferences } from './preferences/preferences.ts'
 import { createPrinting } from './printing/pdf.ts'
 import { dispatchShellCall, type ShellHandlers } from './shell/dispatch.ts'
+import { isTrustedSender } from './shell/sender.ts'
 import { createSpelling } from './spelling/spelling.ts'
 import { createTray } from './tray/tray.ts'
 import { createAppUpdates } from './updates/create.ts'
@@ -256,7 +257,7 @@ export function createApp(
   }
   ipcMain.handle(shellChannels.call, (event, name: unknown, input: unknown) => {
     // The UI asks for this once it has rendered, whether or not the library is locked.
-    if (name === 'keys.state') loads.loaded(event.sender)
+    if (name === 'keys.state' && isTrustedSender(event)) loads.loaded(event.sender)
     return dispatchShellCall(handlers, event, name, input)
   })
 

@@ -288,7 +288,7 @@ export const points: readonly Point[] = [
         return all.length === 1 && all[0]?.text === 'ipcMain.handle' ? [] : [`pages are heard at ${all.length} places`]
       },
       must(
-        /ipcMain\.handle\(shellChannels\.call, \(event, name[^)]*\) =>\s*dispatchShellCall\(handlers, event, name, input\)\)/,
+        /ipcMain\.handle\(shellChannels\.call, \(event, name[^)]*\) => \{\s*(\/\/.*\s*)?if \(name === ["']keys\.state["'] && isTrustedSender\(event\)\)\s*loads\.loaded\(event\.sender\);?\s*return dispatchShellCall\(handlers, event, name, input\);?\s*\}\)/,
         'the handler is a different one',
       ),
       must(/if \(!isTrustedSender\(from\)\)\s*throw new VivimError\(["']forbidden["']\)/, 'the sender is not looked at'),

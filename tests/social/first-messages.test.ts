@@ -72,6 +72,8 @@ it.each(['a restore', '45 days'])(
     }
     await world.wait(1000)
     await visit(world, ada)
+    // A restore also loses the envelope's key, so a round trip first brings the envelope again.
+    for (const machine of loss === 'a restore' ? [bo, ada] : []) await visit(world, machine)
     expect(await textsOf(ada, chat)).toEqual([])
     for (const machine of [bo, ada, bo, ada]) await visit(world, machine)
     expect(await textsOf(ada, chat)).toEqual(['first'])

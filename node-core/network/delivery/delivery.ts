@@ -212,6 +212,7 @@ export async function createDelivery(
     sendGate: groups.sendGate,
     identities,
     periodKeys,
+    computers,
     unreadable,
     role,
     contacts,

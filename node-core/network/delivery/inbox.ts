@@ -9,7 +9,7 @@ import { ignoreErrors, isVivimError, toProblem, VivimError } from '../../contrac
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import type { PeriodKeys } from './computer-types.ts'
+import type { OwnComputers, PeriodKeys } from './computer-types.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { HomeRole } from './home-role.ts'
@@ -39,6 +39,7 @@ const MAX_IN_FLIGHT = 512
 interface InboxDeps {
   identities: Identities
   periodKeys: Pick<PeriodKeys, 'held'>
+  computers: Pick<OwnComputers, 'otherComputers'>
   role: Pick<HomeRole, 'ownMailRead'>
   contacts: Contacts
   gate: Gate
@@ -244,10 +245,14 @@ export function createInbox(
       gate.count(sender)
       await gate.checkHost(sender)
       const keys = [...(await deps.periodKeys.held(account)), ...identity.keys]
-      const { mark, seen, ...payload } = await open(keys).catch(async (error: unknown) => {
-        if (isVivimError(error, 'not-home')) await correctKey(account, sender, time, via)
-        throw error
+      const opened = await open(keys).catch(async (error: unknown) => {
+        if (!isVivimError(error, 'not-home')) throw error
+        await correctKey(account, sender, time, via)
+        // Mail is kept for another try only if one of the account's other computers may still send the key.
+        if (!via || (await deps.computers.otherComputers(account)).length > 0) throw error
       })
+      if (!opened) return undefined
+      const { mark, seen, ...payload } = opened
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type }).catch((error: unknown) => {
         // Otherwise a blocked sender would show it as on its way, and keep mailing it.
         if (via && payload.receipt && isFinal(error)) deps.confirm(account, sender.account, { id: payload.id, error: error.code })
