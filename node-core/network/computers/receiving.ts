@@ -108,8 +108,7 @@ export function createReceiving(
   async function apply(pair: Pair, number: number, update: Update): Promise<boolean> {
     const { account, computer, state } = pair
     const { base, end, events, rows, summary } = update
-    // New keys are confirmed at once. Until then, their sender lists this computer as not up to date.
-    if (await delivery.periodKeys.keep(account, update.secrets)) state.replyAt = 0
+    await delivery.periodKeys.keep(account, update.secrets)
     state.announced = furthest(state.announced, furthest(base, end))
     if (summary && number > (state.heard?.number ?? 0)) await takeSummary(pair, number, update, summary)
     if (events.length > 0) await log.accept(account, events, computer.device)

@@ -154,6 +154,8 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     const { device: home } = await delivery.describeHome(pair.account)
     // These changes wait for the home node, so the user must learn if it is away.
     if (hasNews && home === pair.computer.device) run.question ??= 'due'
+    // A connection carries no private period keys, so a new pair exchanges one mail anyway.
+    if (state.number === 0 && deps.connectionTo(pair.account, pair.computer.device).state === 'up') run.question ??= 'due'
     const isQuestion = run.question === 'due'
     const owesReply = state.replyAt !== undefined && (isStopping || state.replyAt <= clock.now())
     const takesLeave = isStopping && run.isListening && home === accountOf(pair.account).device

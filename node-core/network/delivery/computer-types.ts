@@ -50,6 +50,6 @@ export interface PeriodKeys {
    * would open an earlier one, without end.
    */
   secretsFrom(account: Did, period: number): Promise<PeriodSecret[]>
-  /** Stores another computer's private halves, so that this one can read the waiting mail as the next home node. True if any is new. */
-  keep(account: Did, secrets: readonly PeriodSecret[]): Promise<boolean>
+  /** Stores another computer's private halves, so that this one can read the waiting mail as the next home node. */
+  keep(account: Did, secrets: readonly PeriodSecret[]): Promise<void>
 }

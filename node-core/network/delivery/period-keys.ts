@@ -53,7 +53,6 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
   /** This row has no value. A change of it makes a mail due, also between computers that sync over a connection. */
   const mailOtherComputers = context.sharedRows.define({
     name: 'delivery.period-keys',
-    keys: async () => [''],
     read: async () => undefined,
     write: async () => {},
   })
@@ -130,7 +129,7 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
         const isNew = ({ period, privateKey }: PeriodSecret): boolean =>
           deletionTimeOf(period) > erasingTime(clock) && !held.some((key) => Buffer.compare(key.privateKey, privateKey) === 0)
         const copies = secrets.filter(isNew).map(({ period, privateKey }) => ({ ...x25519Of(privateKey), period }))
-        return held.length < MAX_KEYS && (await store(account, copies, held)).length > held.length
+        if (held.length < MAX_KEYS) await store(account, copies, held)
       }),
   }
 
