@@ -76,7 +76,7 @@ export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'rand
   /** Receives the number of events downloaded so far. */
   onProgress(events: number): void
 }
-/** What a home server gets when the user confirms its restore. */
+/** The data that a home server receives once the user has confirmed its restore. */
 export interface Approval extends Omit<JoinDetails, 'recovery'> {
   keys: FreshKeys
   backupKey: Uint8Array

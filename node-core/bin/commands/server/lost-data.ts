@@ -1,4 +1,4 @@
-/** What a home server can tell about its folders before it starts. */
+/** Inspects a home server's folders before it starts. */
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { backupNames } from '../../../account/backup/chain.ts'
