@@ -56,7 +56,7 @@ describe('another spelling', () => {
     expect(await redacted(`${told}612 <a href="tel:612345678">345 678</a>`)).not.toMatch(/\d/)
   })
 
-  it('shares the choice about the plain one', async () => {
+  it('stays visible when the user keeps the plain spelling', async () => {
     const text = `${told}<i>612</i> 345 678`
     const { redactions } = await run(text)
     expect(redactions).toMatchObject([{ count: 2 }])
@@ -96,12 +96,12 @@ describe('code', () => {
     expect(JSON.parse(text.split('\n')[2] ?? '')).toEqual({ phone: '[redacted phone]', tel: '[redacted phone]' })
   })
 
-  it('keeps a component’s name a component', async () => {
+  it('keeps the capital of a hidden component name', async () => {
     const text = await redacted('const Marisol = () => <p>Hi</p>\nexport default () => <Marisol />', hiding, 'tsx')
     expect(transform(text, { transforms: ['jsx'] }).code).toContain('createElement(Redacted_text,')
   })
 
-  it('is drawn as a diagram', async () => {
+  it('of a diagram can still be drawn', async () => {
     const { texts, brokenCode } = await run('flowchart LR\n  marisol --> B[Call marisol on +44 20 7946 0958]', hiding, 'mermaid')
     expect(texts[0]).not.toMatch(/marisol|7946/)
     expect(createDrawer()('diagram', texts[0] ?? '')).toHaveProperty('url')

@@ -99,12 +99,12 @@ describe('machine output', () => {
     expect(await people(text)).toEqual([])
   })
 
-  it('leaves the people of the prose around it', async () => {
+  it('does not affect the names in the prose around it', async () => {
     expect(await people(`Ho parlato con Giulia ieri.${traceback}`)).toEqual(['Giulia'])
   })
 })
 
-describe('the name of an address', () => {
+describe('a name that belongs to an email address', () => {
   it.each([
     ['# Autore: Ilse Brambati\n# ib77@posta.it\nimport os', 'Ilse Brambati'],
     ['# Script by Oluwaseyi Nkemelu - dev42@posta.it\nimport os', 'Oluwaseyi Nkemelu'],

@@ -10,7 +10,7 @@ import { matchesOf } from './detect/spans.ts'
 import type { Field } from './field.ts'
 import type { Replacement } from './replace.ts'
 
-/** The same text for code that has the same structure. Undefined if it does not parse. */
+/** Describes code's structure as a text that can be compared. Undefined if the code does not parse. */
 type Shape = (code: string) => string | undefined
 
 /** Parsing stops after this many characters for one share. Code that is left then counts as possibly broken. */
@@ -74,7 +74,9 @@ function codeIn({ text, language }: Field, offset: number): (Range & { language:
   })
 }
 
-/** A component's name needs its capital, and `anna` and `Anna` may both be declared. */
+/**
+ * A stand-in as an identifier. It keeps an initial capital: a component needs one, and `anna` and `Anna` may both be declared.
+ */
 function asIdentifier(text: string, span: Replacement): string {
   const name = span.text.replaceAll(/[[\]]/g, '').replaceAll(' ', '_')
   if (!name.startsWith('redacted')) return span.text

@@ -183,7 +183,10 @@ function inCopies<One extends Span>(
   })
 }
 
-/** The name to ask the user about. With more names of addresses than two, the text is a list of other people. */
+/**
+ * The name that may be the user's own. If more than two names belong to email addresses, the text is taken for a list of other
+ * people.
+ */
 function possibleOwnName(
   personal: readonly Span[],
   entries: ReadonlyMap<string, Redaction>,

@@ -86,7 +86,8 @@ export function findPhones(text: string, country: CountryCode | undefined): Span
     const lead = before(text, start, 30)
     if (phoneLabel.test(lead)) return true
     if (/^[1-9]\d*$|\([^)]*$/.test(written) || otherNumber.test(lead)) return false
-    // A row of small numbers, such as coordinates or bytes, is valid somewhere. It must also be grouped as phone numbers are.
+    // A row of small numbers, such as coordinates or bytes, is a valid phone number in some country. So it must also be grouped
+    // like one.
     const isRow = written.split(' ').length > 3 && !/^(?:00|011)[1-9]/.test(written) && !nationalLayout.test(written)
     if (isValidIn(written, country)) return !isRow || parsePhoneNumberFromString(written, country)?.formatNational() === written
     const end = start + written.length

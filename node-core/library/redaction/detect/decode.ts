@@ -109,7 +109,7 @@ const lineNumber = /(?<=[\n\0])(?: {0,6}L?\d{1,6}(?:[\t→]|[:|-])|[\w./-]{0,200
 
 export const withoutLineNumbers = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], lineNumber, () => '')
 
-/** Tags that do not part the text around them, in HTML and SVG. */
+/** HTML and SVG tags that do not break the text around them. */
 export const inlineTag =
   /<\/?(?:a|abbr|b|bdi|code|del|em|font|i|ins|kbd|mark|s|small|span|strong|sub|sup|tspan|u|wbr)(?:\s[^<>\0]{0,500}|\/)?>|<!-- ?-->/gi
 

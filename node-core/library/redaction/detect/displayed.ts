@@ -18,7 +18,7 @@ const keyOf = (value: string): string => searchForm(value).replaceAll(separator,
 const rankOf = ({ isListed, kind }: Span): number =>
   kind === 'custom' ? 0 : isListed || kind === 'word' || kind === 'uncertain' ? 2 : 1
 
-/** The pieces of `span` between its tags, which stay. The first piece gets the stand-in. */
+/** Splits `span` into the pieces between its tags, so that the tags stay. The first piece gets the stand-in. */
 export function betweenTags(text: string, span: Span): Span[] {
   const source = text.slice(span.start, span.end)
   const tags = matchesOf(source, markup)
@@ -56,7 +56,7 @@ export function findOtherSpellings(text: string, found: readonly Span[], phrases
       if (!things.has(one)) things.set(one, { ...span, value })
   }
   for (const phrase of phrases) add(phrase, { kind: 'custom', start: 0, end: 0 })
-  // What is hidden by default comes first, because one key stands for one thing.
+  // Each key keeps only its first find, so finds that are hidden by default come first.
   for (const span of found.toSorted((a, b) => rankOf(a) - rankOf(b)))
     if (span.kind !== 'document' && !span.isRest) add(span.value ?? text.slice(span.start, span.end), span)
   if (things.size === 0) return []
@@ -72,13 +72,13 @@ export function findOtherSpellings(text: string, found: readonly Span[], phrases
     if (source.search(markup) >= 0 && kind === 'custom') return true
     if (/[\p{sc=Latin}\d]/u.test(text.charAt(start - 1) + text.charAt(end))) return false
     if (source.search(markup) >= 0) return true
-    // The rules have decided where the same spelling counts. Only a phone number is not searched for again.
+    // The other rules already find repeats with the same spelling, except those of phone numbers.
     if (kind === 'phone') return true
     if (source.toLowerCase() === value?.toLowerCase()) return false
     if (/^\d{7,}$/.test(key)) return kind === 'custom' || kind === 'id' || kind === 'card'
     return (addresses[countUpTo(addressStarts, start) - 1]?.end ?? 0) >= end
   }
-  // Each rank is searched for alone. Otherwise a full name that stays would be found instead of a hidden first name within it.
+  // Search for each rank separately. Otherwise a full name that is only marked would win over a hidden first name inside it.
   const ranges = [...Map.groupBy(things, ([, span]) => rankOf(span)).values()].flatMap((some) =>
     occurrences(view.text, new Set(some.map(([key]) => key)), 'custom', 3, isOtherSpelling),
   )

@@ -179,7 +179,7 @@ function isFigurative(name: string, lead: string, joint: string, { text: value, 
   const isOwned =
     /\b(?:mi|tu|su|nuestra|nueva) $/i.test(lead) ||
     /wi-?fi|acceso|cuenta|usuario|correo|mail|banco|router|ordine|\b(?:mea|este)\b/i.test(joint)
-  // One word in quotes is stated as a password would be, unless it is a verb with its object.
+  // After “clave es”, one quoted word is probably a password, unless it is a verb followed by its object.
   const isVerb = /^\p{Ll}+[aei]r$/u.test(value) && /^. (?!y |pero |para |si )\p{Ll}/u.test(rest)
   if (quoted && !isVerb && /^clave$/i.test(name) && /^ es:? $/.test(joint) && !/\s/.test(value)) return false
   const isAside = !quoted && value.startsWith('(')
@@ -206,7 +206,7 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     // The next alternative of a regular expression.
     if (joint === '|' && /\(\?[:=!]|\(\w+\||\[\^|\/[gim]{1,3}$/.test(value.text)) return undefined
     const lead = before(text, start, 40)
-    // The other branch of a condition, the caption of a form's control, and the next setting.
+    // Not passwords: the other branch of a conditional, the caption of a form's control, and the next setting.
     if (/\? ["']$/.test(lead) && /^["'] : $/.test(joint)) return undefined
     if (joint.endsWith('>') && /<(?:label|button)\b[^<>]*$/.test(before(text, start, 200)) && !/\d/.test(value.text))
       return undefined

@@ -147,7 +147,7 @@ const rareCard =
 const otherNumber =
   /(?:\b|_)(?:id|ean|gtin|isbn|bar ?code|seed|hash|order|tracking|timestamp)s?(?:-13| number| is)*\W{0,4}$|[=[] ?$/i
 
-/** One in ten of a long row of numbers has a valid checksum. */
+/** Whether a number is in a row of numbers. One in ten of those has a valid checksum by chance. */
 const isInSeries = (text: string, found: string, start: number): boolean =>
   /\d{6}, ?\d{6,}, ?$/.test(before(text, start, 50)) &&
   /^, ?\d{6}/.test(text.slice(start + found.length, start + found.length + 8)) &&

@@ -5,9 +5,9 @@ import type { Span } from './spans.ts'
 
 export const commonWords: ReadonlySet<string> = new Set(wordlist)
 const PHRASE_WORDS = 12
-/** Random words hardly ever repeat this much, but a repeated sentence or a table's column does. */
+/** A phrase needs this many different words besides function words. That rules out a repeated sentence or a table column. */
 const DISTINCT_WORDS = 8
-/** The words of the list that hold a sentence together. A random phrase hardly ever has more than two. */
+/** The word list's function words, which are common in prose. A random phrase hardly ever has more than two. */
 const functionWords = new Set(
   `about above again all also always another any because before below between can during either have into just more much must
   need now off often once only other over same such that then there they this under until upon very want what when where will you`.split(

@@ -15,8 +15,8 @@ import { isWordy } from './values.ts'
 type RunRule<Result> = (name: string, rule: (text: string) => Result) => Result
 
 /**
- * A secret also counts where it recurs without its label. A password that is a short word would blank out prose.
- * A guess that is made of words does not count inside a longer name that code declares.
+ * Finds where a secret recurs without its label. Skips a password that is a short word, which would blank out prose. Also skips a
+ * guessed secret that is made of words, where it is part of a longer name that code declares.
  */
 function recurrences(text: string, spans: readonly Span[]): Span[] {
   const valuesOf = (some: readonly Span[]): Set<string> =>

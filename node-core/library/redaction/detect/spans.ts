@@ -16,7 +16,7 @@ export interface Span {
   isListed?: boolean
   /** Found only because the same text was recognized elsewhere. */
   recurs?: boolean
-  /** Only its shape, or syntax that has other uses, speaks for it. A guess needs evidence to be hidden elsewhere. */
+  /** Found only by its shape, or by syntax that has other uses. A guess is hidden elsewhere only with more evidence. */
   isGuess?: boolean
   /** The displayed text, if the source spells it in another way. */
   value?: string

@@ -178,7 +178,7 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
     isHex(body || found) ||
     /(?:^|[+-]|^[a-z]{1,6}\/)[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
     /[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(found)
-  // Directly after “key”, whatever brackets and quotes stand between, even such a string is worth a look.
+  // Directly after “key”, with only punctuation between, even a shorter string or a hash may be a secret.
   const followsKey = called === 'perhaps' && !isUuid(found) && /(?:key|token|secret)\W{1,8}$/i.test(before(text, start, 20))
   return found.length >= (followsKey ? 20 : 24) && found.length <= 200 && (followsKey || !isHash) && !isPatterned(found)
     ? 'uncertain'

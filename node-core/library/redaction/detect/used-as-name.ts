@@ -27,7 +27,10 @@ export function usedAsNames(text: string, finds: Iterable<string>): Set<string> 
 
 const namesElement = /(?:\b(?:id|class(?:Name)?)=["'](?:[\w-]+ )*|getElementById\(["'`]|\bcase ["'])$/
 const startsMember = /(?:[{,]\s*|\n[ \t]+)["']?$/
-/** After a key, a list, an object or a number. A word or a string could follow a password in a table or a note. */
+/**
+ * What follows an object's key in code: a list, an object, a number or a keyword. Other words and strings do not count, because
+ * they could follow a password in a table or a note.
+ */
 const memberValue = /^["']?: ?(?:[[{(]|\d[\d.]*[,\s}]|(?:function|true|false)\b|new )/
 const asSelector = /(?:[\n{},>]\s*|querySelector(?:All)?\(["'`])[.#]$/
 

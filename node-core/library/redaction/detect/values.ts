@@ -61,7 +61,7 @@ export function isRandom(whole: string): boolean {
   if (numberInName.test(value)) return isRandom(value.replace(numberInName, ''))
   if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value.replaceAll(/ll|[tcsg]h/g, 'l'))) return false
   if (/^[A-Z][a-z]*\d+(?:[A-Z][a-z]{2,}){2,}$/.test(value)) return false
-  // A list of words, such as the names of keys or options, and a rate.
+  // Not secrets: a list of words with slashes, such as the names of keys or options, and a rate such as `1,000/day`.
   if (/^(?:[A-Za-z][a-z][A-Za-z]{0,10}\/){2,}[A-Za-z][a-z][A-Za-z]{0,10}$|^\(?\d{1,3}(?:,\d{3})+\/[a-z]+$/.test(value))
     return false
   if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value) || setting.test(value)) return false

@@ -24,12 +24,12 @@ const machineLine = new RegExp(
     .join('|'),
 )
 const isMachineLine = (line: string): boolean => machineLine.test(line) || isCodeLine(line)
-/** A user's folder is named after a person, and so may a string or a comment be. */
+/** Parts of machine output that can name a person: home folders, addresses, strings and comments. */
 const notProgramWords = /(?:home|Users)[\\/]+[^\\/\n]+|\S+@\S+|(?<!File )(["'])(?:(?!\1).)*\1|(?:#|\/\/) .*/gi
 
 /**
- * Gives a test of whether a guessed name is rather a program's word: it stands in machine output, or the conversation's
- * machine output or code has it too. A given name, or one that a label or a title introduces, is a person anywhere.
+ * Returns a test of whether a guessed name is really a program's word: it is in machine output, or also occurs in the
+ * conversation's machine output or code. A given name, or one that a label or a title introduces, is always a person.
  */
 export function programWords(text: string, lexicon: Lexicon): (name: Range) => boolean {
   let words: Set<string> | undefined

@@ -32,7 +32,7 @@ export function couldBePerson(name: string, lexicon: Lexicon): boolean {
   return lexicon.givenNames.has(parts[0] ?? '') || parts.every((one) => isRare(one) || lexicon.surnames.has(one))
 }
 
-/** How people make an address of their name. */
+/** The usual ways to spell a name before the `@` of an address. */
 function localPartsOf(words: readonly string[]): string[] {
   const parts = words.map((word) => searchForm(word).replaceAll(/\P{L}/gu, ''))
   const [first = '', last = ''] = [parts[0], parts.at(-1)]
@@ -52,7 +52,7 @@ function namesIn({ 0: run, index }: RegExpExecArray): (Range & { words: string[]
   )
 }
 
-/** In any voice, and in code too. */
+/** Searches all text, whoever wrote it, including code. */
 export function findNamesOfAddresses(text: string, emails: readonly Range[], lexicon: Lexicon): Span[] {
   if (emails.length === 0) return []
   const addresses = emails.slice(0, MAX_ADDRESSES)
@@ -66,7 +66,7 @@ export function findNamesOfAddresses(text: string, emails: readonly Range[], lex
     words.some((word) => lexicon.givenNames.has(fold(word)) || !isOrdinary(fold(word), lexicon))
   const spelled = matchesOf(text, capitalizedWords).flatMap((run) => namesIn(run).find(isSpelled) ?? [])
 
-  /** Only punctuation, a label and at most one line break may part the two. */
+  /** Only punctuation, a label and at most one line break may separate a name from its address. */
   const isGap = (gap: string): boolean => /^[^\p{L}\d\0\n]*\n?[^\p{L}\d\0\n]*$/u.test(gap.replaceAll(addressLabel, ''))
   const beside = addresses.flatMap(({ start, end }) => {
     const [lead, rest] = [before(text, start, REACH), text.slice(end, end + REACH)]

@@ -158,7 +158,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     if (followsGreeting(text, start)) return isGiven || (looksLikeOne && /[,!]/.test(text[end] ?? ''))
     if (voice !== 'user') return false
     if (followsTitle(text, start)) {
-      // In capitals, before a word that is not, “MS” is Microsoft.
+      // “MS” before a word that is not all capitals means Microsoft, as in “MS Visio”.
       if (before(text, start, 3) === 'MS ' && /\p{Ll}/u.test(text.slice(start, end)) && !isPlain && !lexicon.surnames.has(first))
         return false
       const topic = nearby(text, start, end)

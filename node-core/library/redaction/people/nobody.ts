@@ -1,4 +1,4 @@
-/** Tells the guessed names that belong to nobody whom the user knows, by who wrote them and where. */
+/** Recognizes guessed names that are not people whom the user knows, from who wrote them and where. */
 import type { Range } from '../detect/decode.ts'
 import { coveredBy, matchAt, matchesOf, matchSpans } from '../detect/spans.ts'
 import { precededBy, type Reading, words } from './context.ts'
@@ -12,8 +12,8 @@ const followsSecondPerson = precededBy(String.raw`${words('your? tus? tú deine?
 const followsMember = precededBy(String.raw`\bname["']?(?::| =) ?["']`)
 
 /**
- * Gives a test of whether an answer has a name that only the assistant wrote, as sample data in code or as somebody else's
- * relative, as in “Adam and his wife Eve”. Elsewhere it may be a person whom the assistant remembers.
+ * Returns a test of whether only the assistant wrote a name, either as sample data in code or as somebody else's relative, as in
+ * “Adam and his wife Eve”. In other places, such a name may be a person whom the assistant remembers.
  */
 export function assistantsOwnNames({ text, voiceAt }: Reading): (name: Range) => boolean {
   let given: string | undefined
@@ -30,7 +30,7 @@ export function assistantsOwnNames({ text, voiceAt }: Reading): (name: Range) =>
   }
 }
 
-/** A title has capitals on ordinary words too. A name there needs a given name, or to recur in the conversation. */
+/** Whether a guessed name is only capitalized words of the title. A real name has a given name, or recurs in the conversation. */
 export function isWordOfTitle(text: string, { start, end }: Range, lexicon: Lexicon): boolean {
   const titleEnd = text.indexOf('\0', 1)
   const name = text.slice(start, end)

@@ -44,7 +44,7 @@ function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
   const isGiven = (name: string): boolean =>
     lexicon.givenNames.has(name) ||
     (name.length <= 3 && givenNameEnd.test(name) && !/^(?:[様調椅帽菓]子|[友恋知本大]人|写真)$/.test(name))
-  // Chinese has the same characters, but no kana.
+  // Chinese uses the same characters as Japanese, but no kana.
   const isChinese = ({ start, end }: Span): boolean => {
     const around = nearby(text, start, end)
     return !/[ぁ-ヺ]/.test(around + text.slice(start, end)) && /[一-龯]{6}，|，[一-龯]{6}|的/.test(around)
