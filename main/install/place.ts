@@ -15,7 +15,10 @@ export interface InstallPlace {
 /** The exit code of a step that ran and failed. Its reason is on the standard output. */
 export const STEP_REFUSED = 3
 
-/** Starts the name of the folder in which a new copy is packed and tried. That is beside the app, because a rename cannot leave its disk. */
+/**
+ * The name prefix of the folder in which a new copy of the app is packed and tested. The folder is beside the app, because a
+ * rename cannot cross disks.
+ */
 export const INSTALLING = '.vivim-installing-'
 
 export function userFolders(variables: Variables, platform: NodeJS.Platform) {

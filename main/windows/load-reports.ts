@@ -6,7 +6,7 @@ import type { Windows } from './windows.ts'
 export interface LoadReports {
   /** Records that the UI runs in this window. */
   loaded(contents: WebContents): void
-  /** Reports into `folder` once the window has loaded or failed. If no window was asked for, the app itself has loaded. */
+  /** Writes a report into `folder` once the window has loaded or failed. Without a window, reports success at once. */
   report(folder: string, contents: WebContents | undefined): void
 }
 

@@ -15,7 +15,10 @@ export const mayNavigate = (url: string): boolean => {
   return route.to === 'page' && route.path === 'index.html'
 }
 
-/** A model-written page can navigate its frame. The app would send a request for `/api/` to the node with the user's session. */
+/**
+ * A model-written page can navigate its own frame, so only the pages for frames are allowed. Otherwise it could open `/api/`, and
+ * the app would pass that request to the node with the user's session.
+ */
 export const mayNavigateFrame = (url: string): boolean => {
   const route = routeOf(url)
   return route.to === 'page' && isFramePage(`/${route.path}`)

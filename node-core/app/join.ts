@@ -121,7 +121,7 @@ export async function joinStore(
   async function attempt(): Promise<JoinedAccount | undefined> {
     if (!parts.restore) return await attemptJoin(directory, request, parts, seed, signal)
     await parts.restore(await approveRestore(request, parts, seed, signal))
-    // The pairing is confirmed by now.
+    // The user has already confirmed the pairing, so the fingerprint is not shown again.
     return await attemptJoin(directory, request, { ...parts, onFingerprint() {} }, seed, signal)
   }
   const joined = await attempt().catch(async (error: unknown) => {

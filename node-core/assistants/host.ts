@@ -22,5 +22,5 @@ export type CatchUp = (account: Did) => Promise<boolean>
 /** Calls an API method for one account. */
 export type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>
 
-/** Lets the node scan ahead what an assistant with these limits may read. It never fails. */
+/** Tells the node that an assistant has access, so that it can scan for credentials in advance. Never fails. */
 export type OnAccess = (account: Did, limits: Limits) => Promise<void>

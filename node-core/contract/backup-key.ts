@@ -3,6 +3,6 @@ import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { mnemonicToSeedSync } from '@scure/bip39'
 
-/** The seed `recovery` of `crypto/phrase.ts`, from which the root key cannot be derived. `phrase` is normalized. */
+/** Derives the same `recovery` seed as `crypto/phrase.ts`. It does not reveal the root key. `phrase` must be normalized. */
 export const backupKeyOf = (phrase: string): Uint8Array =>
   hkdf(sha256, mnemonicToSeedSync(phrase), undefined, new TextEncoder().encode('vivim/v1/recovery/0'), 32)

@@ -103,7 +103,7 @@ export function shareRequest(site: Exclude<ChatSite, 'chatgpt'>, id: string): { 
   }[site]
 }
 
-/** The route of a shared Codex task, whose page does not hold it. Undefined for ChatGPT's other shares. */
+/** The API route for a shared Codex task, because the share's page lacks the task. Undefined for ChatGPT's other shares. */
 export const codexSharePath = (id: string): string | undefined =>
   id.startsWith('cx_') ? `/backend-api/wham/shared_threads/${id}` : undefined
 

@@ -36,7 +36,7 @@ it('stops formatting when many blocks have used up the page’s budget', () => {
   expect(job.blocks[0]).toMatchObject({ content: { units: { 0: { kind: 'table' }, 199: { kind: 'code' } } } })
 })
 
-it('keeps a huge edit whole, without making a line of each of its lines', () => {
+it('keeps a huge edit whole, without rendering each line as an element', () => {
   const input = JSON.stringify({ file_path: 'a', old_string: '', new_string: `${'x\n'.repeat(50_000)}end` })
   const { job, restore } = withinLimits(jobOf([unit('tool-call', input, { name: 'Edit' })]))
   const html = restore(staticPage(job), (text) => text)

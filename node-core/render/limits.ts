@@ -7,11 +7,14 @@ import { VivimError } from '../contract/errors.ts'
 import type { PostUnit } from '../contract/social/post.ts'
 import type { Block, RenderJob } from './job.ts'
 
-/** Each sign of markup takes about 5 kB to parse, and 20 other characters cost as much as one sign. */
+/** A sign is a markup character, and takes about 5 kB to parse. Twenty other characters cost as much as one sign. */
 const limits = { blockSigns: 12_000, markdownCharacters: 200_000, pageSigns: 120_000, charactersPerSign: 20 } as const
 /** How many characters escaping may add to the texts that are put back. */
 const MAX_ESCAPES = 32_000_000
-/** Outlines and summaries read no further than this, so they never repeat a placeholder. */
+/**
+ * How much of a replaced text stays before its placeholder. Outlines and summaries read no further, so they never copy a
+ * placeholder.
+ */
 const KEPT_START = 2000
 
 /** Plain text with more lines is shown as code, which starts collapsed. */

@@ -15,7 +15,7 @@ export interface CodeBlock {
   open: FenceLine
   /** Undefined if the text ends first. */
   close: FenceLine | undefined
-  /** The blocks within a `markdown` block, if they would end it. */
+  /** The code blocks within a `markdown` block, if CommonMark would end the outer block at one of them. */
   nested: CodeBlock[]
 }
 
@@ -57,7 +57,7 @@ function wrapperAt(text: string, fences: readonly FenceLine[], from: number): [C
   return undefined
 }
 
-/** `strays` close nothing: a blank line follows them, and the next fence opens another block, if there is one. */
+/** `strays` are fences that neither open nor close code: a blank line follows them, and any next fence opens another block. */
 export function codeBlocksIn(text: string): { blocks: CodeBlock[]; strays: FenceLine[] } {
   const fences = text.includes('```') || text.includes('~~~') ? fenceLines(text) : []
   const [blocks, strays]: [CodeBlock[], FenceLine[]] = [[], []]
@@ -97,8 +97,8 @@ export function outsideCode(text: string, change: (prose: string) => string): st
 }
 
 /**
- * A unit's text as it is parsed. Prose with a language is prose that CommonMark took for code. Its first fence is replaced with spaces,
- * and so is a last one that belongs to the next unit.
+ * A unit's text, ready for parsing. A prose unit has a language only if CommonMark mistook it for code. Its first fence is then
+ * replaced with spaces, and so is a last fence that belongs to the next unit.
  */
 export function withoutOuterFences({
   kind,

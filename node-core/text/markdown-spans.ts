@@ -43,7 +43,7 @@ function lineBefore(text: string, at: number): string {
 
 export const isInTableRow = (text: string, at: number): boolean => lineBefore(text, at).replace(containers, '').startsWith('|')
 
-/** Dollars also stand for prices and variables, and brackets are also escaped. */
+/** Whether delimited text is a formula. A `$` can also start a price or a variable, and `\[` can be an escaped bracket. */
 function isFormula(text: string, start: number, opening: string, content: string): boolean {
   if (opening === '$' && ((/^\s|\s$/.test(content) && !(/^ .* $/.test(content) && command.test(content))) || price.test(content)))
     return false

@@ -21,7 +21,8 @@ export default function ContinueDialog({ id, leaf, isPost = false, original, clo
   const text = useText()
   const input = { id, leaf, whole: true, budget: continuationBudgets.file }
   const questions = useItems(projects['projects.questions']).data ?? []
-  // Preparing a post saves it, so that waits for the user's choice. An answered question can open a conversation.
+  // Preparing a post saves it to the library, so a post is prepared only on a click. A conversation is prepared again when the
+  // user answers a privacy question, because the answer may allow it.
   const loaded = useSnapshot(`continuation ${questions.length}`, agents['continuations.prepare'], input, { enabled: !isPost })
   const asked = useWrite(agents['continuations.prepare'])
   const { data: prepared, error } = isPost ? asked : loaded

@@ -26,7 +26,7 @@ export async function reportState(site: ChatSite): Promise<void> {
   if (connection) await callNode(connection, '/sites', JSON.stringify({ site, stopped }))
 }
 
-/** A challenge stops automatic saving at once. A save that works, which then takes a click, resumes it. */
+/** A bot challenge stops automatic saving at once. It resumes once the user has saved a chat with a click. */
 export async function noteOutcome(site: ChatSite, outcome: Outcome): Promise<void> {
   const { isOn, failures = 0, stopped } = await settingOf(site)
   const fault = 'fault' in outcome ? outcome.fault : (outcome.refusal?.fault ?? (outcome.changed && 'changed'))

@@ -33,7 +33,7 @@ function readPage(): Capture {
   return { site: 'page', url: addressOfPage(), title: document.title.slice(0, 200), replies: [copy.innerHTML] }
 }
 
-/** Downloads none of the files, but leaves `vivimDownload` for that. The background script decides which are wanted. */
+/** Reads the chat without its files. The background script chooses which files it wants, and then calls `vivimDownload`. */
 async function read(mode: ReadMode): Promise<TabResult> {
   // The tab may have moved on since its watcher asked.
   if (mode === 'automatic' && !openConversation()) return { fault: 'no-conversation' }

@@ -6,7 +6,7 @@ export interface FileLink {
   pointer: string
   url: string
 }
-/** A file whose address costs a request of its own has a function for it, which may throw `SiteError`. */
+/** `url` is a function if finding the file's address takes a request. That function may throw `SiteError`. */
 export interface SiteFile {
   pointer: string
   url: string | (() => Promise<string | undefined>)

@@ -101,7 +101,7 @@ it.each([
   ['0.10.0', 'extension-older'],
   ['0.9.0', undefined],
   ['0.9.0-rc.1', 'node-older'],
-])('compares itself with a node of version %s: %s', async (nodeVersion, mismatch) => {
+])('compares its version with a node of version %s: %s', async (nodeVersion, mismatch) => {
   world.nodeVersion = nodeVersion
   expect((await saveAutomatically()).mismatch).toBe(mismatch)
 })

@@ -39,7 +39,7 @@ async function requestText(path: string, init?: RequestInit): Promise<string> {
   return body
 }
 
-/** For a route that gives data. A site answers one that it no longer has with its page. */
+/** Requests a data route. A site answers a removed route with its HTML page, which throws `SiteError('changed')`. */
 async function request(path: string, init?: RequestInit): Promise<string> {
   const body = await requestText(path, init)
   if (body.trimStart().startsWith('<')) throw new SiteError('changed')

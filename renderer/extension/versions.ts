@@ -12,7 +12,10 @@ const runningVersion = (): string => versionOf(browser.runtime.getManifest())
 
 export type Mismatch = 'extension-older' | 'node-older'
 
-/** Also tells the node, which shows the same in the app. Undefined if the versions are equal, or the node's is unknown. */
+/**
+ * Sends the extension's version to the node, so that the app can show a mismatch too. Undefined if the versions are equal, or the
+ * node's is unknown.
+ */
 export async function exchangeVersions(connection: Connection): Promise<Mismatch | undefined> {
   const own = runningVersion()
   const response = await callNode(connection, '/version', JSON.stringify({ version: own }))

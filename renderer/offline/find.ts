@@ -26,10 +26,10 @@ export interface Matches {
   readonly clauses: ReadonlySet<number>
 }
 
-/** What a text has of the query's required clauses, which may be nothing. */
+/** Finds the query's required clauses in a text. Unlike `findMatches`, it does not need all of them. */
 export function matchesIn(text: string, query: Query): Matches {
   const found = occurrencesOf(text, query)
-  // An occurrence counts the alternatives of `OR` as clauses of their own.
+  // `occurrencesOf` numbers each alternative of an `OR` separately. This maps those numbers back to the required clauses.
   const owners = query.required.flatMap(({ or = [] }, index) => [index, ...or.map(() => index)])
   const ends = new Map<number, number>()
   for (const { start, end } of found) ends.set(start, Math.max(end, ends.get(start) ?? 0))

@@ -67,7 +67,10 @@ function byPassage(passages: readonly Passage[], query: Query, conversation: Hit
   })
 }
 
-/** One hit if the passages together have all the words. It shows the best, the title, and others with the words that those lack. */
+/**
+ * One hit if the passages together have all the words. The hit shows the best passage, a matching title, and further passages for
+ * any words that are still missing.
+ */
 function byConversation(passages: readonly Passage[], query: Query, conversation: Hit['conversation']): Ranked[] {
   const all = passages.map((passage) => ({ passage, ...matchesIn(passage.text, query) })).filter(({ marks }) => marks.length > 0)
   all.sort((a, b) => b.clauses.size - a.clauses.size || scoreOfFound(b) - scoreOfFound(a))

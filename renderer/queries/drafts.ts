@@ -1,7 +1,7 @@
 /**
- * Half-written messages, notes and posts. The node keeps them encrypted, so they survive a reload without reaching browser storage.
- * Until the node has a text, it is among the window's unsaved drafts. So is a text with a recovery phrase or an invite link, which
- * the node does not keep. It cannot recognize a passphrase, so never use this for a field that asks for one.
+ * Half-written messages, notes and posts. The node keeps them encrypted, so they survive a reload without reaching browser
+ * storage. Until the node has saved a text, the window holds it in memory. A text with a recovery phrase or an invite link stays
+ * there, because the node refuses it. The node cannot recognize a passphrase, so never use this for a passphrase field.
  */
 import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useReducer } from 'react'

@@ -16,7 +16,7 @@ const quoted = (/** @type {string} */ path) => `'${path.replaceAll("'", "'\\''")
 /** @type {(path: string) => string} */
 const realPath = (path) => attempt(() => realpathSync(path)) ?? join(realPath(dirname(path)), basename(path))
 
-/** Asks for this terminal's programs. Assumes that they are allowed if `unshare` is not installed. */
+/** Whether programs started from this terminal are denied user namespaces. False if `unshare` is not installed. */
 const namespacesBlocked = () => process.platform === 'linux' && Boolean(spawnSync('unshare', ['-Ur', 'true']).status)
 
 /** An AppArmor profile that allows user namespaces to the installed app, and to a new copy while it is tried. */

@@ -12,7 +12,7 @@ const outputOf = (program, args) =>
     ? (spawnSync(join(windowsFolder, 'System32', program), args, { encoding: 'utf8', windowsHide: true }).stdout ?? '')
     : ''
 
-/** Names what a fresh Windows lacks. VIVIM runs without it. */
+/** A warning if the Visual C++ runtime is missing, as on a fresh Windows. VIVIM then runs without the keychain. */
 export function runtimeProblem(platform = process.platform, system = windowsFolder) {
   if (platform !== 'win32' || existsSync(join(system, 'System32/vcruntime140.dll'))) return undefined
   return [
@@ -21,7 +21,7 @@ export function runtimeProblem(platform = process.platform, system = windowsFold
   ].join('\n')
 }
 
-/** Explains Smart App Control if it blocks programs. The state 2 means that it only watches. */
+/** A warning if Smart App Control is on (state 1). In state 2 it only evaluates programs, and blocks none. */
 export function appControlProblem(query = outputOf) {
   const policy = 'HKLM\\SYSTEM\\CurrentControlSet\\Control\\CI\\Policy'
   if (!/REG_DWORD\s+0x1\b/.test(query('reg.exe', ['query', policy, '/v', 'VerifiedAndReputablePolicyState']))) return undefined

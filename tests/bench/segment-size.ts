@@ -20,9 +20,9 @@ import { bytesWrittenBy } from './kit/stored.ts'
 
 const MESSAGES = 10
 const WORDS = 80
-/** As an import batches them. */
+/** The same batch size as an import. */
 const CHATS_PER_BATCH = 80
-/** As the search thread has. */
+/** The same cache size as the search thread. */
 const CACHE_BYTES = 64 << 20
 const NO_MAXIMUM = 2 ** 30
 const TARGET_RATIO = 1.2

@@ -167,7 +167,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
   },
 )
 
-/** Every other queued message is sent again until its receipt comes. */
+/** Messages that ask for a receipt need no entry here, because they are sent again until it arrives. */
 it('has a way to recover each message that asks for no receipt, in case its recipient has lost the key', () => {
   const recovered = {
     'catch-up.summary': 'Its sender asks again until an answer comes.',

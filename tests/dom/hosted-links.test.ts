@@ -79,7 +79,7 @@ it('shows that an upload waits, and offers the next host after a refusal', async
   expect(await shownLink()).toContain(third.url)
 })
 
-it('says before the press what a link cannot show', async () => {
+it('says before sharing what a link cannot show', async () => {
   const made = [
     version('<h1>Days</h1>', { id: 'a', kind: 'text/html' }),
     version('<svg><rect', { id: 'b', kind: 'image/svg+xml' }),
@@ -92,7 +92,7 @@ it('says before the press what a link cannot show', async () => {
   await press('Discard draft')
 })
 
-it('says before the press that a host shows only plain text', async () => {
+it('says before sharing that a host shows only plain text', async () => {
   host.settings.formatters = ['plaintext']
   await ada.call('web-links.set-host', { url: host.url })
   await newPost('Anyone with the link')

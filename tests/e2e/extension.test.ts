@@ -154,7 +154,7 @@ it('saves the open chat without a click where that is turned on', {
   await expect.poll(() => browser.options.evaluate('chrome.scripting.getRegisteredContentScripts()'), longPoll).toEqual([])
 })
 
-it('restarts once its folder holds a new version, and goes on saving an open tab', { timeout: 240_000 }, async (context) => {
+it('restarts once its folder holds a new version, and continues saving an open tab', { timeout: 240_000 }, async (context) => {
   if (!soak) leaveOut(context, '`renderer/extension/save.test.ts` tests the restart without a browser')
   requiresPrograms(context, 'chromium', 'openssl')
   await using sites = await chatSites()

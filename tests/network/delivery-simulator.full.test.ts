@@ -14,7 +14,7 @@ const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 const CHAT_REGRESSIONS = [22]
 /** Holds that ended too late or too early, messages under outdated keys, and a parked post that expired early. */
 const VISIT_REGRESSIONS = [109, 230, 1611, 1135, 1321, 2095, 3179]
-/** A post that left under a restored friend's lost key, just before their new card was read. */
+/** A post that was encrypted to a restored friend's lost key, just before their new card was read. */
 const KEY_REGRESSIONS = [62]
 /** A post that was parked without its key, and expired before its reader's next visit. */
 const RHYTHM_REGRESSIONS = [203]

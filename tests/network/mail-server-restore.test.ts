@@ -194,12 +194,12 @@ it('keeps neither the key of the backups nor the root key', slow, async () => {
   }
 })
 
-it('gives a member their account back for their own sheet', slow, async () => {
+it('unlocks a member’s account with their own recovery sheet', slow, async () => {
   await onServer()('hosting.recover', { phrase: memberPhrase })
   expect(await notesOf(member)).toContain('Cy’s shopping list')
 })
 
-it('leaves its data in place when its key is away and it still has the link of its restore', slow, async () => {
+it('leaves its data in place when its key is missing and it still has a used restore link', slow, async () => {
   await stop()
   renameSync(keyFolder(), `${keyFolder()}.away`)
   await run()
@@ -211,7 +211,7 @@ it('leaves its data in place when its key is away and it still has the link of i
   await soon(() => notesOf(member)).toContain('Cy’s shopping list')
 })
 
-it('restores a server that has lost only its key from a new laptop, which came from the same backups', slow, async () => {
+it('restores a server that has lost only its key from a new laptop that was restored from the same backups', slow, async () => {
   await onServer(member)('notes.create', { text: 'Cy after the first restore' })
   await onServer()('backups.run', {})
   await stop()

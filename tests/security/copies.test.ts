@@ -47,7 +47,7 @@ describe('two computers change a sent share before they sync', () => {
     expect(await problems()).not.toContain('share-held')
   })
 
-  it('leaves out what either left out, also after a later edit and after the conversation is deleted', async () => {
+  it('omits what either computer omitted, also after a later edit and after the conversation is deleted', async () => {
     const { word, conversation, share, received } = await shared('lemur')
     const { items } = await ada.call('conversations.units', { conversation })
     const unitWith = (text: string) => [items.find((unit) => unit.text.includes(text))?.id as never]
@@ -113,7 +113,7 @@ describe.each([
   })
 })
 
-it('keeps a note from tokens that another computer added while a private chat was deleted', async () => {
+it('hides from tokens a note that another computer added while a private chat was deleted', async () => {
   const { conversation } = await plantedChat('saiga').importInto(ada)
   await makePrivate(conversation as never)
   await world.apart({

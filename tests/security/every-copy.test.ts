@@ -60,7 +60,7 @@ const sent: Use = (used, node) => ({ ...items(used, node), policy: { circles: [c
 const ofShare =
   (more: object = {}): Use =>
   async (used, node) => ({ share: (await node.call('shares.create', sent(used, node) as never)).id, ...more })
-/** The earlier version of the document is picked too, and the document is on the card. */
+/** Also shares the document's earlier version, and puts the document on the card. */
 const withChoices: Use = async (used, node) => {
   const { versions = [] } = await node.call('shares.preview', items(used, node) as never)
   const picked = [...JSON.stringify(versions).matchAll(/[a-z2-7]{26}(?:-\w+){2}/g)].map(([id]) => id)
@@ -182,7 +182,7 @@ async function useEverywhere(planted: PlantedChat, round: number): Promise<Used>
   return used
 }
 
-/** What every method and tool gives a token, also when it names one of the ids. */
+/** The planted words that any method or tool gives a token, even when the call names one of the ids. */
 async function leaksToTokens(node: SocialNode, planted: PlantedChat, { ids }: Used): Promise<string[]> {
   const values = ['a'.repeat(26), 'cellar', 1, true, chat]
   const found: string[] = []

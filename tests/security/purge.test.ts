@@ -9,7 +9,7 @@ import { placesOf, plantedChat } from '../kit/social/planted-chat.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
 const planted = plantedChat('razorbill')
-/** The index stores a word without the letters that it shares with the one before. */
+/** The index omits the prefix that a word shares with the previous one, so this looks for the end of the planted words. */
 const inIndex = async (node: SocialNode) =>
   (await placesOf(node, ['razorbill'])).filter((place) => place.endsWith('in search_block'))
 

@@ -240,7 +240,7 @@ describe('a running page', () => {
     expect(await frame.getByRole('slider').count()).toBe(0)
   })
 
-  it('goes on without a service worker, and has IndexedDB in memory and D3', async () => {
+  it('runs a page that uses a service worker, IndexedDB and D3', async () => {
     const source = `<!doctype html><script src="https://d3js.org/d3.v7.min.js"></script><h1></h1>
       <script>
         navigator.serviceWorker.register('worker.js')

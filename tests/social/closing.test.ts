@@ -14,7 +14,7 @@ import { feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
 import { linkHost, visit } from '../kit/social/link-host.ts'
 import { placesOf } from '../kit/social/planted-chat.ts'
 
-/** Just after a restart, a connection or the node itself may not be ready. */
+/** Whether the link opens. Retries, because a connection or the node may not be ready just after a restart. */
 const opens = async (link: string | null): Promise<boolean> =>
   (await vi.waitFor(() => visit(link).then(() => true, ignoreErrors('not-found')), 30_000)) ?? false
 const byLink = (node: Pick<SocialNode, 'call'>, title: string) =>

@@ -72,7 +72,7 @@ describe('a post that was shared with one friend', () => {
   it.each([
     ['by itself', (id: string) => ({ posts: [id] })],
     ['in the feed', () => ({})],
-  ])('is unread only in the feed, and nowhere once it is seen %s', async (_, seen) => {
+  ])('counts as unread only in the feed, until it is seen %s', async (_, seen) => {
     const id = await publish(bo, 'For you', { people: [ada.did] })
     expect(await counts()).toEqual({ ...nothing, feed: 1, total: 1 })
     await ada.call('feed.mark-seen', seen(id))

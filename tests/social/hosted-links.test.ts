@@ -384,7 +384,7 @@ it('lists only HTTPS hosts from the directory, and contacts none of them', async
 })
 
 describe('suggesting a host', () => {
-  it('passes over hosts that are down, take no replies, format nothing or keep nothing for a week', async () => {
+  it('skips hosts that are down, take no replies, lack Markdown or keep uploads for under a week', async () => {
     await using stack = new AsyncDisposableStack()
     const others = (await Promise.all([0, 1, 2, 3].map(() => linkHost()))).map((one) => stack.use(one))
     const faults = [
@@ -402,7 +402,7 @@ describe('suggesting a host', () => {
     expect(await ada.call('web-links.suggest-host', {})).toMatchObject({ url: host.url, replies: true })
   })
 
-  it('asks only one host if that one suits, and not always the same', async () => {
+  it('stops at the first suitable host, in random order', async () => {
     await using other = await linkHost()
     host.settings.directory = [other.url, host.url]
     const suggested = new Set<string>()

@@ -18,7 +18,7 @@ async function withDraft() {
 }
 const drafts = async () => (await ada.call('shares.list', { drafts: true })).items.map(({ id }) => id)
 
-it('erases an assistant’s draft with --revoke, and names it without', async () => {
+it('erases an assistant’s draft with --revoke, and otherwise only lists it', async () => {
   const erased = await ada.machine.done(['delete', await withDraft(), '--revoke', '--yes'])
   expect(erased.stderr).toContain('Erased 1 draft')
   expect(await drafts()).toEqual([])

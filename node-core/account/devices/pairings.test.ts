@@ -288,7 +288,7 @@ describe('a pairing for a home server', () => {
     expect(() => claim(secret, newKey())).toThrow(invalid)
   })
 
-  it('gives the key of the backups only to the approved device, until that has the account', async () => {
+  it('gives the key of the backups only to the approved device, until that device has joined', async () => {
     const { pairings, secret, id, join } = setUpServer(true)
     const stored: unknown[] = []
     pairings.onChange((_, entry) => stored.push(entry))

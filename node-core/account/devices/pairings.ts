@@ -49,7 +49,7 @@ export interface Entry {
   readonly code: string
   /** The address of the home server that it is for. */
   readonly homeServer?: string
-  /** That server restores itself from its backups. */
+  /** Whether the pairing restores that home server from its backups. */
   readonly restore?: true
   expires: number
   misses: number
@@ -206,7 +206,7 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
       )
     },
 
-    /** The key of the backups, for the approved device's signature of `key`. Errors: `pairing-invalid`, `event-signature`. */
+    /** Returns the key of the backups, if the approved device has signed `key`. Errors: `pairing-invalid`, `event-signature`. */
     backupKey(ticket: string, key: string, signature: Uint8Array): Uint8Array {
       const found = withTicket(ticket)
       const backupKey = found && backupKeys.get(found)
@@ -216,7 +216,7 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
       return backupKey
     },
 
-    /** Call when the device of this link has the account. */
+    /** Call this once the device that used the pairing link has joined the account. */
     forgetBackupKey(account: Did, secret: string): void {
       const found = withSecret(account, secret)
       if (found) backupKeys.delete(found)
@@ -244,8 +244,8 @@ export function createPairings({ clock, random, isForked, isRevoked, isVoid, can
 
     /**
      * Calls `grant` for the claiming device if its fingerprint matches, and returns the result.
-     * Errors: `not-found`; `conflict` (unclaimed, different device or already being confirmed); `bad-request` unless exactly
-     * a restore has a `backupKey`; those of `grant`, which can be retried.
+     * Errors: `not-found`; `conflict` (unclaimed, different device or already being confirmed); `bad-request` if a restore lacks
+     * `backupKey` or another pairing has one; those of `grant`, which can be retried.
      */
     async confirm<T extends { grant: string }>(
       account: Did,

@@ -12,7 +12,7 @@ const RECENT_MS = 40_000
 export interface Connection {
   /** The vector clocks that it reported last. */
   clocks: VectorClock[]
-  /** How many chunks and files it lacked at such a clock, where it has said so. */
+  /** How many chunks and files the peer lacked at each of those clocks, if it reported a count. */
   counts: { clock: VectorClock; lacks: number }[]
   /** `down`: this node syncs with others, and reaches none of them. */
   state: 'up' | 'down' | 'unknown'

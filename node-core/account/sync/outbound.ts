@@ -55,14 +55,14 @@ export interface PeerState {
   cursor: SyncPosition | null
   /** The peer's vector clock. Undefined before its first response. */
   clock: VectorClock | undefined
-  /** The chunks and blobs that it lacked at that clock. */
+  /** How many chunks and blobs the peer lacked at that clock. */
   lacks?: number | undefined
-  /** It wants to hear what this node lacks. */
+  /** Whether the peer wants to know how many chunks and blobs this node lacks. */
   takesLacks?: boolean | undefined
 }
 export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined, lacks: undefined, takesLacks: undefined })
 
-/** For a request whose vector clock has been read already, so that the count covers all events in it. */
+/** The field `lacks` for a request. Read the request's vector clock first, so that the count covers all its events. */
 export const ownLacks = async ({ filling }: OutboundDeps, { takesLacks }: PeerState): Promise<{ lacks?: number }> =>
   filling && takesLacks ? { lacks: await filling.count() } : {}
 

@@ -1,4 +1,7 @@
-/** A database that is kept beside the one in use. No node runs on it, so its period keys would never be deleted. */
+/**
+ * Deletes the period keys in a database that a restore or a repair has set aside. No node runs on that database, so nothing else
+ * would delete them.
+ */
 import Database from 'better-sqlite3'
 import { fileSize } from '../optional-file.ts'
 

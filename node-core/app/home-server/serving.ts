@@ -105,7 +105,10 @@ export function createServing(
   /** A failure also shows among the reported problems. */
   const backUp = (): Promise<unknown> => call('backups.run', {}).finally(report)
 
-  /** Covers a restart just after someone joined, a failed backup, and people who joined under 0.8.0. */
+  /**
+   * Makes a backup if a person is not in the last one: after a restart just after they joined, after a failed backup, or because
+   * they joined under 0.8.0.
+   */
   async function backUpNewPeople(): Promise<void> {
     const { last, trouble } = await call('backups.schedule', {})
     if (!last || (trouble && clock.now() - trouble.at < HOUR)) return

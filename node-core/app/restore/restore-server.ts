@@ -36,7 +36,10 @@ export async function restoreServer(
   })
 }
 
-/** `openChain` passes over a file that does not open. Here nobody would notice that an older backup was restored. */
+/**
+ * Fails if a backup later than `newest` does not open. `openChain` skips such files, and on a server nobody would notice that an
+ * older backup was restored.
+ */
 async function refuseDamagedLater(folder: string, newest: string, key: Uint8Array): Promise<void> {
   for (const name of (await backupNames(folder)).filter((one) => one > basename(newest))) {
     await using _ = await openBackup(join(folder, name), key).catch((cause: unknown) => {

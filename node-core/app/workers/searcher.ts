@@ -1,4 +1,7 @@
-/** Runs library searches on a thread that starts with the first search. It stays for a while, since starting it takes ten times as long as a search. */
+/**
+ * Runs library searches on a thread that starts with the first search. The thread stays for a while afterwards, because starting
+ * it takes ten times as long as a search.
+ */
 
 import { Worker } from 'node:worker_threads'
 import { threadEnvironment } from '../../adapters/compile-cache.ts'

@@ -31,7 +31,7 @@ export function setupHandlers(
       throw new VivimError('forbidden', 'On a node with several accounts, run “vivim setup” on its computer.')
   }
 
-  /** The limits of an entry with tags or projects are known only from its first call. */
+  /** Skips a setup that is limited to tags or projects, because the node learns those limits only from its first call. */
   async function reportAccess(account: Did, { reads, limited }: Setup): Promise<void> {
     if (reads && !limited) await onAccess(account, { reads })
   }

@@ -135,7 +135,7 @@ export function createAssistant(
 
   const unansweredNote: Assistant['unansweredNote'] = async (account, { reads }) => {
     const { id } = context.accountOf(account)
-    // An assistant need not know that the user has deleted something.
+    // Questions about deleted conversations are left out, so that the assistant does not learn of a deletion.
     const questions = (await shownQuestions(context.reader, id, await groupsOf(id))).filter(({ reason }) => reason !== 'deleted')
     if (questions.some(({ reason }) => reason !== 'download')) return SESSIONS_CLOSED
     return questions.length > 0 && reads !== 'sessions' ? DOWNLOAD_CLOSED : undefined

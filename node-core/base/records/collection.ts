@@ -34,7 +34,7 @@ export interface Collection<T> {
 }
 
 const declared: Collection<unknown>[] = []
-/** Those of the modules that are loaded. */
+/** The collections that the modules loaded so far have defined. */
 export const declaredCollections: readonly Collection<unknown>[] = declared
 
 export function defineCollection<T>(collection: Collection<T>): Collection<T> {

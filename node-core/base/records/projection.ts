@@ -23,7 +23,10 @@ const contentCollections: readonly string[] = [
 ]
 
 const selectCollection = 'SELECT collection FROM record WHERE account = ? AND chunk = ?'
-/** A revoked computer's roles and period keys are never kept, so its kept changes neither write nor erase these. */
+/**
+ * Roles and period keys. When the user keeps a revoked computer's changes, those changes neither write nor erase these
+ * collections.
+ */
 const roleCollections: readonly string[] = ['computers.preferred', 'delivery.home', 'delivery.periods']
 
 export function recordsProjection(keysOf: KeysOf): Projection {

@@ -6,7 +6,7 @@
  * Invariant: nested frames (srcdoc, about:blank, javascript:) inherit the policy.
  */
 
-/** Names the address that the check must try, where the UI's own files do not come over the network. */
+/** The header that gives the isolation check an address to probe, when the UI itself is not served over the network. */
 export const PROBE_HEADER = 'vivim-network-probe'
 
 /** The CSP for the UI and its workers. Only the node's own files can be framed. */

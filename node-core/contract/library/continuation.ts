@@ -13,5 +13,5 @@ export const quotedHeadings = {
   system: 'Earlier system prompt, quoted:',
 } as const
 
-/** Budgets in characters. An agent's is about 50,000 tokens; a prompt's fits the message box of a web chat. A file's is the largest. */
+/** Budgets in characters. An agent's session gets about 50,000 tokens, and a prompt fits the message box of a web chat. */
 export const continuationBudgets = { session: 200_000, prompt: 30_000, file: 2_000_000 } as const

@@ -20,7 +20,7 @@ const shorten = (text: string, limit: number): string =>
   text.length > limit ? text.slice(0, limit - SHORTENED.length).toWellFormed() + SHORTENED : text
 const quote = (text: string): string => text.trimEnd().replace(/^/gm, '> ')
 
-/** Programs give their own tags, such as `<system-reminder>`, more authority than a user's words. */
+/** Escapes and quotes tags such as `<system-reminder>`, which an agent would trust more than a user's words. */
 export function withoutAuthority(text: string): string {
   let [plain, at] = ['', 0]
   for (const { start, end } of findInjected(text)) {
@@ -111,8 +111,8 @@ function withinBudget(turns: readonly Turn[], budget: number): { kept: Turn[]; o
 }
 
 /**
- * The notice, which follows `heading`, never names the author, because the session may be shared again. Error: `bad-request` without
- * messages.
+ * The history's notice follows `heading`. It never names the author, because the session may be shared again.
+ * Error: `bad-request` if there are no messages.
  */
 export function historyOf(messages: readonly HistoryMessage[], budget: number, { heading = '', whole = false } = {}): History {
   const said = saidIn(messages)

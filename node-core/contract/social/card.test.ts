@@ -168,7 +168,7 @@ it.each([
   ['a compliment', 'Add a bell to it', 'I love this project, it shows real care for bread!'],
   ['a repair', 'TypeError: rise is not a function', 'That should fix the parsing error in the dough timer.'],
   ['a request for code', 'Give me the full code', 'Paste the following code over your dough timer.'],
-])('shows a request for a page in place of %s', (_, prompt, words) => {
+])('shows the prompt that asked for a page when the answer is only %s', (_, prompt, words) => {
   const card = cardOf({
     content: contentOf(ask('Build a timer for each rise'), answer('Gladly.'), ask(prompt), pageOf('<b>0</b>'), answer(words)),
   })
@@ -196,7 +196,7 @@ it.each([
   ['loaf_timer_v2', '', 'Loaf timer v2'],
   ['loaf-timer', '<title>Rye timer</title>', 'Rye timer'],
   ['doc_68a1f0c2e4b7', '', undefined],
-])('gives a page that is named %s a title for people', (title, page, shown) => {
+])('does not show the identifier %s as a page’s title', (title, page, shown) => {
   expect(
     cardOf({ content: contentOf(ask('Build a timer'), { ...pageOf(`${page}<b>0</b>`), title }) }).highlight?.result?.title,
   ).toBe(shown)

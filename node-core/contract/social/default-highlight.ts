@@ -102,7 +102,10 @@ export function passageOf(units: readonly PostUnit[], indexes: readonly number[]
   return range
 }
 
-/** The assistant's words about a result, up to the first that are only a lead-in, advice, an offer or about a fault. Undefined if all are. */
+/**
+ * The assistant's remark about a result. It ends before text that is only a lead-in, advice, an offer or about a fault. Undefined
+ * if there is no other text.
+ */
 export function remarkOf(units: readonly PostUnit[], indexes: readonly number[]): HighlightRange | undefined {
   const isEmpty = (sentence: string): boolean =>
     saysNothing(sentence.trim()) || [advice, aboutFault, aboutCode].some((pattern) => pattern.test(sentence))
@@ -112,7 +115,7 @@ export function remarkOf(units: readonly PostUnit[], indexes: readonly number[])
       .split(sentenceEnd)
   const isTelling = (index: number): boolean => {
     const unit = units[index]
-    // It introduces the code.
+    // Skips a last unit that only introduces the code.
     if (unit && index === indexes.at(-1) && introduces(unit.text) && sentencesOf(unit).filter((one) => !isEmpty(one)).length <= 1)
       return false
     if (unit?.kind === 'list')

@@ -54,7 +54,10 @@ function lineOf(prompt: string, subject: string): string {
   return plainLine(asking ?? text, highlightLimits.question)
 }
 
-/** The prompt that the unit at `index` answers, as one line. A prompt such as “continue” stands for the one before it, as does one that `skips` finds. */
+/**
+ * The prompt that the unit at `index` answers, as one line. If that prompt is like “continue”, or `skips` matches it, the prompt
+ * before it is used.
+ */
 function questionAt(units: readonly PostUnit[], index: number, skips?: (subject: string) => boolean): string | undefined {
   if (units[index]?.role === 'user') return undefined
   let prompt = ''
@@ -144,7 +147,7 @@ function captionOf(content: PostContent, index: number): Highlight | undefined {
   return sides.map((side) => startOf(units, side, remarkOf)).find(Boolean)
 }
 
-/** A page in a code block has no name, so its title stands for one. */
+/** Whether two units are versions of one result. A page in a code block has no name, so its title is compared. */
 function isVersionOf(content: PostContent, earlier: number, later: number): boolean {
   const [a, b] = [content.units[earlier], content.units[later]]
   if (a?.kind !== b?.kind || a?.step) return false
@@ -153,7 +156,7 @@ function isVersionOf(content: PostContent, earlier: number, later: number): bool
   return title !== undefined && title === resultAt(content, later)?.title
 }
 
-/** A bare yes, a fault, or a request for the code. A long request also says what it wants. */
+/** Whether a prompt is only a yes, a report of a fault, or a short request for the code. */
 const isCorrection = (line: string): boolean =>
   isSlight(line) || aboutFault.test(line) || (line.length < SHORTEST_QUESTION && aboutCode.test(line))
 
@@ -169,7 +172,7 @@ function resultHighlight(content: PostContent, index: number): Highlight | undef
   const first = content.units.findIndex((one, at) => at === index || (one.role === unit.role && isVersionOf(content, at, index)))
   const caption = (): Highlight | undefined => captionOf(content, first) ?? captionOf(content, index)
   const passage = startOf(blocks, [...blocks.keys()]) ?? (unit.role === 'user' ? undefined : caption())
-  // A later prompt says less than the title.
+  // After the first turn, the title describes the result better than the prompt does.
   const isFirstTurn = content.units.slice(0, index).filter(isPrompt).length <= 1
   const question = isFirstTurn || !title || !passage ? questionAt(content.units, first, isCorrection) : undefined
   const text = [title && `**${escapeMarkdown(title)}**`, passage?.text].filter(Boolean).join('\n\n')

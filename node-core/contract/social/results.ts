@@ -32,7 +32,7 @@ function kindOf({ kind, language, code = '' }: PostUnit): PostResult['kind'] | u
   return shape === 'picture' ? 'diagram' : shape
 }
 
-/** A name for programs, such as `seed_list` or `seed-list-v2`. A file's name is left as it is. */
+/** A title that is written as an identifier, such as `seed_list` or `seed-list-v2`. File names do not match. */
 const identifier = /^(?:[\p{L}\d]+(?:_[\p{L}\d]+)+|[a-z\d]+(?:-[a-z\d]+)+)$/u
 
 /** An identifier's words. Undefined if it is a serial number. */

@@ -35,7 +35,7 @@ type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 /** Browsers stop an extension's worker whose request takes 30 seconds. */
 const WAIT_MS = 20_000
 const MAX_WAITING = 20
-/** Begins the `session` of an automatic save's import. */
+/** The prefix of `session` in the import that an automatic save makes. */
 const AUTOMATIC = 'extension '
 const MATCHING = 'matching share links with imports'
 
@@ -77,7 +77,7 @@ export function createCapture(
       await copies.add(account, saved.id, site)
     }
     await copies.matchAfter(account, run)
-    // VIVIM's own export holds a link's copy without the record of its original.
+    // VIVIM's own export includes share links' copies, but does not say which conversations they copy.
     if (format?.split(', ').includes('vivim')) await copies.traceAll(account)
   }
   jobs.onDone(({ did }, { id, format }) => {

@@ -24,7 +24,10 @@ export interface ExtensionFolder {
   update(): Promise<void>
 }
 
-/** Undefined unless the folder holds VIVIM's extension. A link does not count, because it leads to a folder of the user's. */
+/**
+ * The extension's version, or undefined if the folder holds something else. A symbolic link does not count, because its target
+ * belongs to the user.
+ */
 async function versionIn(folder: string): Promise<string | undefined> {
   if (!(await lstat(folder).catch(() => undefined))?.isDirectory()) return undefined
   const manifest = parseOrUndefined(await readFile(join(folder, 'manifest.json'), 'utf8').catch(() => ''))
@@ -66,7 +69,7 @@ export function createExtensionFolder({ home, page, version }: ExtensionPlace): 
     try {
       await remove(next)
       await unpack(zipFile, next)
-      // A rename cannot replace a folder. If the node stops between the two, `update` finds the previous one.
+      // A rename cannot replace a folder, so this takes two. If the node stops between them, `update` finds the previous folder.
       if (isInstalled) {
         await removePrevious()
         await rename(folder, previous)

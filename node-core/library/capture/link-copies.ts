@@ -55,11 +55,14 @@ async function saidIn(call: OwnerCall, conversation: ConversationId, leaf?: Mess
 
 interface Original {
   id: ConversationId
-  /** Whether it has all that the copy says, and is in view. The copy is then superfluous. */
+  /** Whether the original has all of the copy's messages and is not archived, which makes the copy superfluous. */
   replacesCopy: boolean
 }
 
-/** The other conversations of the site that are not from a link, and that start as the copy does until one of the two ends. */
+/**
+ * The same site's conversations that begin with the copy's messages, or are a beginning of them. Other links' copies are left
+ * out.
+ */
 async function originalsOf(call: OwnerCall, copy: Output<Api['conversations.get']>): Promise<Original[]> {
   const said = await saidIn(call, copy.id)
   const longestOf = (texts: readonly string[]): string =>
@@ -151,7 +154,7 @@ export function createLinkCopies(
         const { copy, originals } = await match(account, id)
         const site = copy && linkSiteOf(copy)
         if (!site || originals.length > 0 || (await records.get(linkCopies, id))) continue
-        // A copy is archived once it has an original, so that one may have been deleted.
+        // An archived copy probably had an original that was deleted since, so its source is recorded as unknown.
         if (copy.archived) await records.update((batch) => recordOriginals(batch, id, []))
         else await add(account, id, site)
       }

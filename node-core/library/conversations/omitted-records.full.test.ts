@@ -132,7 +132,7 @@ describe('a later copy without system and tool records', () => {
       runs,
     ))
 
-  it('shows the same after a third copy and a rebuild', async () => {
+  it('shows the same path after further copies and a rebuild', async () => {
     const rich = [opening, ...turnsOf([replies[4] ?? [], replies[5] ?? []]).flat()]
     for (const path of [rich.filter(isSaid), rich, rich.filter((one) => one.kind !== 'system'), rich.filter(isSaid)])
       await store.run(copyOf('thrice', path, 100))

@@ -9,8 +9,8 @@ import type { TreeEntry } from './store/tree-block.ts'
 type Parent = TreeEntry['parent']
 
 /**
- * The parents that the versions of a message name, by its id, if they differ. The winning version's comes first. The key
- * {@link END} stands for the end of the active path, whose parent is the `current` message.
+ * By message id: the different parents that the message's versions name, the winning version's first. The key {@link END} stands
+ * for the end of the active path, whose parent is the `current` message.
  */
 export type Parents = Record<string, Parent[]>
 export const END = 'end'
@@ -48,7 +48,7 @@ function endOf({ registers: { current } }: Tree): Pick<TreeEntry, 'parent' | 'ro
   }
 }
 
-/** Gives each message the parent of its winning version again. A merge starts with this. */
+/** Undoes `linkRecords`: each message gets the parent of its winning version. Call this before a merge. */
 export function unlinkRecords(state: Tree): void {
   if (!state.parents) return
   const byId = new Map(state.entries.map((entry) => [entry.id, entry]))
@@ -58,11 +58,14 @@ export function unlinkRecords(state: Tree): void {
   }
 }
 
-/** Whether nobody said it. An assistant's message that a tool answers is a call, also if it shows a document. */
+/**
+ * Whether an entry is a system or tool record, rather than a prompt or an answer. An assistant's message that a tool answers is a
+ * tool call, even if it shows a document.
+ */
 const isRecord = ({ role, hidden, folded, units }: TreeEntry, next: TreeEntry | undefined): boolean =>
   hidden || folded || units === 0 || role === 'system' || role === 'tool' || (role === 'assistant' && next?.role === 'tool')
 
-/** Puts each message below the longest run of records that one of its versions has between it and its parent. */
+/** If a version of a message has records between the message and its parent, puts the longest such run back on the path. */
 export function linkRecords(state: Tree): void {
   const { parents, entries } = state
   if (!parents) return
@@ -75,7 +78,8 @@ export function linkRecords(state: Tree): void {
     for (let id = from; id !== until; ) {
       const entry = id === null || id === below ? undefined : byId.get(id)
       if (!entry || records.length > entries.length) return []
-      // The ends are those of an unchanged conversation, so a missing answer was a tool's message, as a research report is.
+      // Two ends are compared only if the conversation is unchanged. An answer that one copy lacks there came from a tool, as a
+      // research report does.
       if (!isRecord(entry, records.at(-1)) && !(below === END && entry.role === 'assistant')) return []
       records.push(entry)
       id = entry.parent
@@ -94,7 +98,7 @@ export function linkRecords(state: Tree): void {
       if (id !== END) message.parent = others.find((parent) => parent !== null && byId.has(parent)) ?? own
       continue
     }
-    // Between two prompts, the records are a whole answer. A copy that has other tool records lacks it because it was removed.
+    // Records between two prompts are a whole answer. If a copy has other tool records but not these, the answer was removed.
     const isWholeAnswer = message.role === 'user' && byId.get(own ?? '')?.role === 'user'
     if (isWholeAnswer && withTools.has(message.contribution)) continue
     const [longest] = others.map((parent) => recordsBetween(parent, own, id)).sort((a, b) => b.length - a.length)

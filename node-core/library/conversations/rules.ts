@@ -178,7 +178,10 @@ export function mergeContribution(
   return result
 }
 
-/** Only copies of the same date show the same path. In a later one, the last answer may have been retried. */
+/**
+ * Notes that two copies end at different messages, but only if they have the same update time. In a later copy, the last answer
+ * may have been retried.
+ */
 function noteEnds(state: ConversationState, { fields, stamp }: Contribution, stampOf: (n: number) => Stamp): void {
   const known = state.registers.current
   if (!known || fields.current === undefined) return

@@ -1,4 +1,4 @@
-/** Takes the names of deleted conversations out of the list of imports. A chat that came as one file often gave it its title. */
+/** Removes deleted conversations' names from the list of imports. A file with one chat is often named after that chat. */
 import { isDeepStrictEqual } from 'node:util'
 import { deletedName } from '../../contract/api/library/imports.ts'
 import { hexOf } from '../../util/bytes.ts'
@@ -7,7 +7,7 @@ import { type ImportOwner, type ImportRecord, importsIn, putQuery } from './reco
 
 const selectLeft = 'SELECT import, count(*) AS items FROM import_item WHERE account = ? GROUP BY import'
 
-/** It is not known which file or warning was about a deleted conversation, so all that could be are dropped. */
+/** Drops every file name and warning that could name a deleted conversation, because the record does not say which do. */
 function withoutNames(record: ImportRecord, left: number): ImportRecord {
   const { report, paths } = record
   if (!report) return record

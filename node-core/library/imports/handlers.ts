@@ -41,11 +41,13 @@ const choicesIn = ({ private: isPrivate, keepDeleted, ...answer }: Omit<Input<(t
   keepDeleted,
 })
 
-/** An upload is not kept, because it holds the text of the deleted conversations. */
+/**
+ * Whether the import can run again to bring back deleted conversations. An upload cannot: it holds their text, so it is not kept.
+ */
 const isRestorable = ({ state, paths, report }: ImportRecord): boolean =>
   state === 'done' && paths.length > 0 && Boolean(report?.conversations.deleted)
 
-/** A file is often named after its conversation. */
+/** Replaces an import's name for a token, because a file is often named after its conversation. */
 const closedName = 'Import'
 
 /** Minimum elapsed seconds for a meaningful rate estimate. */
@@ -90,7 +92,10 @@ export function importHandlers({
     if (await closedIn(call, fromBase32(id))) throw new VivimError('not-found')
     return fromBase32(id)
   }
-  /** A token can watch an import that it started, whatever that brings. The name and the counts were stored for the owner. */
+  /**
+   * An import's record and progress for the caller. A token can follow an import that it started, but gets neither the name nor
+   * the counts of what is closed to it.
+   */
   async function watch(call: ScopedCall, id: ImportId): ReturnType<ImportJobs['get']> {
     const { record, progress } = await jobs.get(accountOf(call.account), fromBase32(id))
     const closed = await closedIn(call, record.id)

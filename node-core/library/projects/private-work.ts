@@ -1,7 +1,7 @@
 /**
- * Extends Private along the work, by two rules: a session is private if any folder that it worked in is, and a recorded copy is
- * private if its original is. What may be private, and a copy whose original is deleted, is hidden until the user has answered a
- * question. Pure.
+ * Extends Private to related conversations, by two rules: a session is private if any folder that it worked in is, and a recorded
+ * copy is private if its original is. What may be private, and a copy whose original is deleted, is hidden until the user has
+ * answered a question. Pure.
  */
 import type { Question } from '../../contract/api/library/projects.ts'
 import { copyPairs } from './copies.ts'

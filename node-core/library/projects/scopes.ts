@@ -93,7 +93,10 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     return [...(await facets.having(account, 'projectLimit', [project]))].filter((local) => !closed.has(local))
   }
 
-  /** `closesAny`: some conversation is closed, so one that is on another computer, or whose import was undone, may be too. */
+  /**
+   * Builds `openCopies`. `closesAny` says that some conversation is closed. A source that is missing here, because it is on
+   * another computer or its import was undone, then counts as closed too.
+   */
   const copyCheck =
     (account: number, open: Uint8Array, closesAny: boolean): NonNullable<Visible['openCopies']> =>
     async (copies) => {

@@ -1,6 +1,7 @@
 /**
- * The limits of the assistants that were given access, or have called, in the last 30 days. They decide only what is scanned ahead,
- * never what may be read. The node has no other list of assistants: an agent sends its limits with each call.
+ * The limits of the assistants that were given access, or have called, in the last 30 days. They decide only what is scanned for
+ * credentials in advance, never what may be read. The node has no other list of assistants: an agent sends its limits with each
+ * call.
  */
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'

@@ -1,4 +1,4 @@
-/** Stores which conversations have not been read ahead, so that a start visits none of the others. */
+/** Stores which conversations still need a summary or a credential scan, so that the node skips the rest after a restart. */
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { sources } from '../../contract/content.ts'
@@ -10,7 +10,7 @@ import { FACTS_REVISION } from './facts-cache.ts'
 export interface Backlog {
   /** Sessions that may lack their summary. */
   readonly summaries: Set<number>
-  /** Conversations whose credentials may not be stored. Those that no assistant may read stay here. */
+  /** Conversations that may still need a credential scan. Those that no assistant may read stay in this set. */
   readonly scans: Set<number>
   save(): Promise<void>
 }
@@ -22,7 +22,7 @@ interface Stored {
 }
 
 const KEY = 'backlog'
-/** The lowest version that the backlog does not cover. Rebuilding the library deletes it. */
+/** The lowest conversation version that the backlog does not cover. Rebuilding the library deletes this row. */
 const selectPosition = "SELECT position FROM follower WHERE account = ? AND name = 'read-ahead'"
 const savePosition = `INSERT INTO follower (account, name, position) VALUES (?, 'read-ahead', ?)
   ON CONFLICT (account, name) DO UPDATE SET position = excluded.position`
@@ -72,7 +72,7 @@ export function createBacklogLoader(context: ContextWith<'clock' | 'storage'>): 
     }
     const position = changed.reduce((highest, { version }) => Math.max(highest, version + 1), from)
     if (position > from) {
-      // The backlog comes first. After a crash in between, the same conversations are added again.
+      // Save the backlog before the position. After a crash between the two, the same conversations are just added again.
       await save()
       await writer.execute([{ sql: savePosition, parameters: [account, position] }])
     }

@@ -1,4 +1,7 @@
-/** Stores each session's summary, and the credentials of what an assistant may read, while the node is idle. The newest come first. */
+/**
+ * While the node is idle, summarizes sessions and finds the credentials in conversations that an assistant may read. Stores the
+ * results, and starts with the newest conversations.
+ */
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { createIdleWork } from '../../base/idle-work.ts'
 import { MINUTE } from '../../contract/durations.ts'

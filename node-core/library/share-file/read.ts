@@ -18,7 +18,10 @@ const manifestSchema = packageManifest.extend({
   version: z.literal(1),
   page: z.string(),
   post: filePost.optional(),
-  /** Replaces `facts` beside `post`. Release 0.8.0 hashes `facts` to check the post's statement, and earlier releases do not. */
+  /**
+   * Used instead of `facts` in a file with `post`. Release 0.8.0 would include `facts` when it checks the post's statement, and
+   * earlier releases would not.
+   */
   postFacts: packageManifest.shape.facts,
 })
 

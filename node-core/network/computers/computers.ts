@@ -102,7 +102,7 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     const former = await context.reader.all<{ device: Did }>('SELECT device FROM delivery_home WHERE account = ?', [id])
     const events = await log.clock(account)
     await records(account).update(async (batch) => {
-      // The others take a listed computer without period keys for an earlier release.
+      // Announce the keys now. Other computers assume that a listed computer without period keys runs an earlier release.
       if (isUsed) await delivery.periodKeys.announce(batch, account)
       for (const one of [...former, { device }]) batch.delete(computerRecords, one.device)
       if (isUsed) batch.put(computerRecords, device, { instance, events, appliesKept: true })

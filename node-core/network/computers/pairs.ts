@@ -24,14 +24,14 @@ interface PairState {
   owed: Wanted
   /** Their bytes since `since`. */
   uploaded: { since: number; bytes: number }
-  /** The last summary to it said that content is missing here, so it gets another when all has arrived. */
+  /** The last summary told it that this computer lacks content, so it gets another summary once all has arrived. */
   saidLacking?: boolean
   /** When it must get a summary, even without other news. */
   replyAt?: number | undefined
 
   /** From its latest summary. */
   heard?: { number: number; time: number; addresses: string[]; isStopping: boolean; count?: Count | undefined } | undefined
-  /** Its public period keys, from its latest update. The log has them too, but an update is readable first. */
+  /** Its public period keys, from its latest update. The log has them too, but they can be read from an update sooner. */
   periods?: { number: number; keys: Periods } | undefined
   /** What this computer should hold according to its updates, and how far its shared rows are applied here. */
   announced: Progress

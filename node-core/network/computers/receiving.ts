@@ -64,7 +64,10 @@ export function createReceiving(
     throw new VivimError('forbidden')
   }
 
-  /** If today's key has changed, the sender could not read the unconfirmed changes, or got only a summary of them. */
+  /**
+   * Stores the sender's public period keys. If its key for today is new, the unconfirmed changes are sent again: the sender could
+   * not decrypt them, or got only a summary.
+   */
   async function takePeriods(pair: Pair, { number, periods }: Fragment): Promise<void> {
     const { state } = pair
     if (!periods || number <= (state.periods?.number ?? 0)) return

@@ -1,6 +1,6 @@
 /**
- * Answers a computer that this one does not know yet, such as one that was restored from an old backup. Its grant is among its
- * changes, which it sends only under a period key. Its contact card proves the grant, and it gets only the public keys.
+ * Sends this computer's public period keys to a computer that it does not know yet, such as one restored from an old backup. That
+ * computer's grant is among its changes, which it cannot send without a period key. So its contact card proves the grant instead.
  */
 import { attempt } from '../../contract/attempt.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'

@@ -46,8 +46,8 @@ export interface PeriodKeys {
   /** Every key that this computer can decrypt with. */
   held(account: Did): Promise<readonly X25519KeyPair[]>
   /**
-   * The private halves of `own`, for a mail under a key of `period`. Those of earlier periods are left out. Otherwise each mail
-   * would open an earlier one, without end.
+   * The private halves of `own`, to send in a mail that is encrypted to a key of `period`. Keys of earlier periods are left out.
+   * Otherwise one stolen key would open a chain of ever older mail.
    */
   secretsFrom(account: Did, period: number): Promise<PeriodSecret[]>
   /** Stores another computer's private halves, so that this one can read the waiting mail as the next home node. */

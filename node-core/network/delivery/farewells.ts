@@ -1,6 +1,6 @@
 /**
- * Repeats a deleted account's unconfirmed withdrawals: its last messages, and the deletions of its uploads. Its keys are deleted
- * with it, so the envelopes are made beforehand: one for each period in which a recipient would take it.
+ * Repeats a deleted account's unconfirmed withdrawals: its last messages, and the deletions of its uploads. The account's keys
+ * are deleted with it, so the envelopes are made beforehand, one for each period in which a recipient would accept them.
  */
 import { createHash } from 'node:crypto'
 import { z } from 'zod'

@@ -229,7 +229,7 @@ export function createInbox(
   async function correctKey(account: Did, sender: Card, time: number, via?: 'mailbox'): Promise<void> {
     await gate.filter({ account, peer: sender.account, direction: 'in', type: '' })
     await contacts.learn(account, sender)
-    // Over a connection, the sender has learned of the failure.
+    // Only a mailed envelope must be requested again. Over a connection, the sender has already seen the failure.
     if (via) deps.unreadable(account, sender.account, time)
     if (!mayCorrect(account, sender.account)) return
     deps.confirm(account, sender.account, { id: '' })

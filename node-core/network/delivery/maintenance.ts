@@ -24,7 +24,7 @@ import { CARD_CHANGED, control, defineMessage } from './wire/message.ts'
 export const cardChanged = defineMessage(CARD_CHANGED, control.noContent, z.object({}))
 /** After a long absence, expired keys are deleted this soon after another clock has confirmed the date. */
 const CLOCK_POLL_MS = 10_000
-/** Friends may need this long to read a claim. It also limits how often a contact can cause one. */
+/** Friends may need this long to read a claim to be the home node. The gap also limits how often a contact can cause a claim. */
 const CLAIM_GAP_MS = 7 * DAY
 const ROWS_BETWEEN_SWEEPS = 10_000
 
@@ -50,8 +50,8 @@ export interface Maintenance {
   becomeHome(account: Did): Promise<void>
   keepHomeRole(account: Did, former: Did): Promise<void>
   /**
-   * Call it when a contact's envelope of this date could not be read. Another computer may have taken over without this one hearing
-   * of it, and contacts prefer that computer's card and keys. A new claim outranks that card.
+   * Claims the home role again. Call it when a contact's envelope of this date could not be decrypted. Another computer may have
+   * taken the role unnoticed, so that contacts use its card and keys. A new claim outranks that card.
    */
   repeatClaim(account: Did, time: number): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
@@ -87,7 +87,7 @@ export function createMaintenance(
   }
   async function renewPeriodKeys(account: Did): Promise<void> {
     await deletePeriodKeys(account)
-    // Nobody encrypts to a computer that neither is the home node nor gets mail from the others.
+    // A computer needs period keys only if it is the home node, or gets mail from the account's other computers.
     const isNeeded = (await identities.isHome(account)) || (await computers.otherComputers(account)).length > 0
     if (isNeeded && (await identities.canSign(account)) && !(await periodKeys.isAnnounced(account)))
       await context.records(account).update((batch) => periodKeys.announce(batch, account))

@@ -37,7 +37,7 @@ const announcedPeriods = defineCollection({
   merge: lastWriter,
 })
 
-/** `epoch` is that of `Credentials` when this computer made the key. A copy of another computer's key has none. */
+/** `epoch` is the `Credentials` epoch in which this computer made the key. A copy of another computer's key has none. */
 const storedKey = periodSecret.extend({ publicKey: bytesOf(32), epoch: z.string().optional() })
 type StoredKey = z.infer<typeof storedKey>
 
@@ -46,11 +46,11 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
   const credentialsOf = createCredentials(context)
   const sealer = createDeviceSealer('period-key', random)
   const exclusive = createLocks()
-  /** Newest first. `device` has the key that encrypts their rows. */
+  /** Each account's keys, newest first. Their rows are encrypted under the key of `device`. */
   const loaded = new Map<Did, { device: Did; keys: readonly StoredKey[] }>()
   /** The accounts whose last review deleted keys. */
   const hasDeleted = new Set<Did>()
-  /** This row has no value. A change of it makes a mail due, also between computers that sync over a connection. */
+  /** A shared row without a value. Marking it as changed forces a mail, even between computers that sync over a connection. */
   const mailOtherComputers = context.sharedRows.define({
     name: 'delivery.period-keys',
     read: async () => undefined,
@@ -75,7 +75,7 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
   async function load(account: Did): Promise<readonly StoredKey[]> {
     const { id, device, deviceKey } = accountOf(account)
     const known = loaded.get(account)
-    // The keys outlast a change of the device key, so that the waiting mail still opens.
+    // If the device key has changed, the period keys are stored again under the new one, so that waiting mail still opens.
     if (known) return known.device === device ? known.keys : await store(account, known.keys, [])
     const rows = await reader.all<{ sealed: Uint8Array }>('SELECT sealed FROM period_key WHERE account = ?', [id])
     const opened = rows.flatMap(({ sealed }) => sealer.open(deviceKey, `period_key/${account}`, sealed) ?? [])
@@ -146,7 +146,8 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
         const isDue = (await reader.get(`SELECT 1 ${expired} LIMIT 1`, [id, time])) !== undefined
         if (isDue) await writer.execute([{ sql: `DELETE ${expired}`, parameters: [id, time] }])
         await store(account, [], kept)
-        // The write-ahead log still has the rows. A reader can keep it from being emptied, so the next review repeats that.
+        // Empty the write-ahead log, which still has the deleted rows. An open reader can prevent that, so the next review
+        // repeats it.
         if (hasDeleted.delete(account) || isDue) await writer.shrink()
         if (isDue) hasDeleted.add(account)
         return kept.every(({ period }) => deletionTimeOf(period) > clock.now())

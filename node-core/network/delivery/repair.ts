@@ -74,7 +74,7 @@ export function createRepair(
     for (const { key, value } of (await records(account).list(outcomes, { limit: SCANNED })).items) {
       const { id, type, stream, onItsWay, overdue = [] } = value
       const failed = new Set(value.failed.map(([who]) => who))
-      // A former home node's late note can outlast the receipt that the new one got.
+      // A former home node may still list as unconfirmed a recipient whose receipt the new home node got.
       const confirmed = new Set((await records(account).get(confirmations, key))?.by)
       for (const who of new Set([...onItsWay, ...overdue, ...failed]).difference(confirmed)) {
         if (!found.has(who)) found.set(who, [])
@@ -139,7 +139,10 @@ export function createRepair(
         [accountOf(account).id, outbox.queue.recipientName(account, to)],
       )
       const periods = (await deps.contacts.get(account, to))?.periods
-      /** A node that has just started can mail a message before it has read the card of a restored recipient. */
+      /**
+       * Whether the message was mailed before `before`, or under a key that the recipient has replaced. The latter happens when a
+       * node mails just after its start, before it has read a restored recipient's new card.
+       */
       function isLost({ message, created }: (typeof rows)[number]): boolean {
         const { time = created, periodKey } = outbox.lastMailed(account, message, to) ?? {}
         return time < before || (periodKey !== undefined && !Buffer.from(keyAt(periods, time)?.key ?? []).equals(periodKey))

@@ -233,7 +233,7 @@ export interface Recipients {
   readonly states: Map<ActorId, RecipientState>
   /** Version 0.1.0 sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
   readonly isPartial: boolean
-  /** Those to whom a message left under their lasting key, and so without forward secrecy. */
+  /** The recipients for whom a message was encrypted to their lasting key, and so without forward secrecy. */
   readonly underLastingKey: readonly ActorId[]
 }
 
@@ -415,7 +415,7 @@ export interface TransportHost extends RevocationNotices, Delivery, OwnComputers
 export interface LastTask<T> {
   readonly type: string
   readonly schema: z.ZodType<T>
-  /** Asked while the account is still open. */
+  /** Lists the withdrawals to retry. Called before the account is closed. */
   unconfirmed(account: Did): Promise<T[]>
   retry(value: T): Promise<boolean>
 }

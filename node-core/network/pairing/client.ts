@@ -125,8 +125,8 @@ export async function openMailChannel(
 }
 
 /**
- * An empty scope leaves out imported content. Changes that do not fit in a mail wait for ordinary sync. A restored server cannot
- * wait, because its first event depends on all that it holds.
+ * Leaves out imported content by setting an empty scope. Changes that do not fit in a mail wait for ordinary sync. A restored
+ * server (`mustSendAll`) sends as many as fit instead, because its first event depends on all the others.
  */
 function withoutImports(exchange: Uint8Array, mustSendAll: boolean): Uint8Array {
   const request = { ...decode<{ changes: SignedEvent[] }>(exchange), scope: {} }
@@ -134,7 +134,7 @@ function withoutImports(exchange: Uint8Array, mustSendAll: boolean): Uint8Array 
   return encode({ ...request, changes: mustSendAll ? fitting(request.changes) : [] })
 }
 
-/** The first events that fit in a mail. The chunks of a single larger one follow with ordinary sync. */
+/** The first events that fit in a mail. If even one is too large, it goes without its chunks, which follow with ordinary sync. */
 function fitting(events: readonly SignedEvent[]): SignedEvent[] {
   let room = PIECE_BYTES / 2
   const end = events.findIndex((event) => {

@@ -18,11 +18,11 @@ export interface ComputerLink {
   /** Whether the user chose the relays. */
   readonly named: boolean
   readonly expires: number
-  /** It restores a home server from its backups. */
+  /** Whether the link restores a home server from its backups. */
   readonly restore?: true
 }
 
-/** Releases up to 0.8.0 refuse the second, with which they would start an empty server. */
+/** A restore link has its own version, so that releases up to 0.8.0 refuse it instead of starting an empty server. */
 const VERSIONS = { join: 1, restore: 2 } as const
 const CHECKSUM_BYTES = 4
 const fields = z.tuple([

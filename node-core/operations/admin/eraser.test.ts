@@ -66,7 +66,7 @@ it('purges once, five seconds after the last of several deletions', async () => 
   expect(seen.purgedAt).toEqual([14])
 })
 
-it('purges 45 seconds after the first deletion that is left, while deletions continue', async () => {
+it('purges 45 seconds after the oldest unpurged deletion, while deletions continue', async () => {
   await using store = await testStore()
   const { commit, wait, seen } = start(store)
   for (let n = 0; n < 25; n++) {

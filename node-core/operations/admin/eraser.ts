@@ -1,4 +1,7 @@
-/** Finishes deletions in the background. The checkpoint passes a deletion only after its purge, so a crash or an error repeats it. */
+/**
+ * Finishes deletions in the background. The checkpoint moves past a deletion only after its purge, so the purge is repeated after
+ * a crash or an error.
+ */
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Query, Reader } from '../../ports/storage.ts'

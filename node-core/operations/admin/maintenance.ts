@@ -41,7 +41,7 @@ export interface Maintenance {
   unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
-  /** Schedules an index merge shortly after a commit. Unless it `keepsLibrary`, looks for deletions at once. */
+  /** Schedules an index merge shortly after a commit. Also looks for deletions at once, unless `keepsLibrary` is set. */
   touched(account: number, keepsLibrary: boolean): void
   /**
    * Runs the waiting purge of one account or of all. A failure is only logged, because a store that is full or damaged must still

@@ -41,12 +41,12 @@ export function formulaPicture(math: string, display: boolean): SvgImage | undef
   const [left = 0, top = 0, wide = 0, high = 0] = String(adaptor.getAttribute(svg, 'viewBox')).split(' ').map(Number)
   const drawing = adaptor.childNodes(svg).map((child) => adaptor.serializeXML(child as LiteElement))
   if (!(wide > 0 && high > 0) || drawing.some((markup) => markup.includes('data-mml-node="merror"'))) return undefined
-  // The page centres an image on the line's middle. With the axis in the image's middle, the baselines meet.
+  // The page centres an inline image on its line. Centring the math axis in the image therefore aligns the baselines.
   const reach = Math.max(-top - units.axis, top + high + units.axis)
   const [from, span] = display ? [top, high] : [-units.axis - reach, 2 * reach]
   const box = [left - units.margin, from - units.margin, wide + 2 * units.margin, span + 2 * units.margin].map(Math.round)
   const [width = 0, height = 0] = box.slice(2).map((length) => Math.ceil(length / units.perPixel))
-  // Glyphs' ids count the formulas that were set before, which would keep equal glyphs from being compressed.
+  // MathJax puts a counter in each glyph's id. Without the counter, equal glyphs in different formulas compress well.
   const inside = drawing
     .join('')
     .replaceAll(/(id="|href="#)MJX-\d+-TEX-/g, '$1')

@@ -25,7 +25,7 @@ function pageOf(units: PostUnit[], more: Partial<PostContent> = {}, name = 'Ada'
   return { html, shown, all, images, open, parts }
 }
 
-it('draws a formula as a picture on paper', () => {
+it('draws a formula as a picture on a white background', () => {
   const { images, open, parts } = pageOf([unit('math', '$$M = P\\frac{r}{1-(1+r)^{-n}}$$')])
   expect(images).toEqual([expect.stringMatching(/^data:image\/svg\+xml,<svg[^>]*><style>:root\{background:#fff\}.*<path/)])
   expect(open).not.toContain('frac')
@@ -54,7 +54,7 @@ it.each([
     unit('artifact', `<svg><text>${'é'.repeat(300_000)}</text></svg>`, { language: 'svg' }),
     '<text',
   ],
-])('folds the source of %s, which it counts', (_, part, source) => {
+])('shows %s as folded source that counts as not drawn', (_, part, source) => {
   const { shown, open, images, parts } = pageOf([part])
   expect(DomUtils.textContent(parseDocument(shown))).toContain(source)
   expect(open).not.toContain(source)
@@ -110,7 +110,7 @@ it('sets a prompt apart from its answer', () => {
   )
 })
 
-it('keeps what the host’s page would lose with an attribute', () => {
+it('keeps list numbers, text direction and table layout without attributes that the host drops', () => {
   const { shown } = pageOf([
     unit('list', '3. Third'),
     unit('prose', 'مرحبا!'),

@@ -13,10 +13,10 @@ import { formulaPicture } from './formula-picture.ts'
 import { formulaText } from './formula-text.ts'
 import { hostMarkup } from './markup.ts'
 
-/** The length of drawings' addresses. A host takes about 7 MB, which the share itself and its files need too. */
+/** The longest data URLs for one drawing and for a page. A host takes about 7 MB, including the share and its files. */
 const drawingLimits = { one: 1_500_000, page: 8_000_000 } as const
 
-/** In characters. Below a longer conversation, the reply box is out of sight. */
+/** In characters. A longer conversation pushes the reply box off the screen. */
 const ONE_SCREEN = 1500
 
 /** The parts that one page has shown so far, by source. The card and a fold can repeat a part. */
@@ -74,7 +74,7 @@ const hostKit = {
   useHighlight: () => undefined,
 } satisfies Partial<Kit>
 
-/** A drawing is asked for several times, and the answer must stay the same. */
+/** Counts each drawing once. A page asks for the same drawing several times, and must get the same answer. */
 const tallied =
   (draw: Kit['useDrawing'], tally: Tally): Kit['useDrawing'] =>
   (shape, source) => {

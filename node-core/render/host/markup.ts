@@ -47,7 +47,7 @@ const classes: Readonly<Record<string, readonly [tag: string, classes?: string] 
 }
 /** In pixels. A table shrinks its columns to fit, down to single letters, unless an invisible image keeps them this wide. */
 const column = { least: 140, most: 260, perLetter: 10 } as const
-/** An image cannot know the page's theme, so each drawing brings its own paper. */
+/** A white background for each drawing, because an image cannot follow the page's theme. */
 const PAPER = encodeURIComponent('<style>:root{background:#fff}</style>')
 /** In pixels. A narrower image fits anywhere. Bootstrap 3 gives a fitted image a line of its own. */
 const NARROW = 200
@@ -68,7 +68,7 @@ const startsRightToLeft = (text: string): boolean => /^\P{L}*[\p{sc=Arabic}\p{sc
 function image(element: Element): string {
   const { src = '', alt = '', width } = element.attribs
   const isDrawing = src.startsWith('data:image/svg+xml,')
-  // A picture on the card would be uploaded twice.
+  // Pictures on the card are left out, because they would be uploaded twice.
   if (!isDrawing && (!isPlaceholder(src) || ancestorsOf(element).some(having('v-card-box')))) return ''
   const url = isDrawing ? src.replace('%3E', `%3E${PAPER}`) : src
   const img = `<img class="rounded${Number(width) < NARROW ? '' : ' img-fluid img-responsive'}" alt="${escapeForHost(alt)}" src="${escapeForHost(url)}">`
@@ -152,7 +152,7 @@ function write(node: Node, text: Text): string {
   if (own.includes('v-byline')) return tag('p', inside.replaceAll('</p><p>', ' · ').replaceAll(/<\/?p>/g, ''), 'small')
   if (own.includes('v-card-box')) inside = label(text('content.link.highlight')) + inside
   if (own.includes('v-turn')) inside += sourcesOf(node, text)
-  // `dir` is dropped, but this element finds its direction itself.
+  // The host drops `dir`, but `bdi` detects the direction itself.
   if (attribs['dir'] && startsRightToLeft(DomUtils.textContent(node)) && !/^[uo]l$/.test(name))
     inside = tag('bdi', inside, /^(?:p|h\d)$/.test(name) ? 'd-block' : '')
   const start = name === 'li' && !node.prev && parent && isElement(parent) && Number(parent.attribs['start'])

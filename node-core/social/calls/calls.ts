@@ -141,7 +141,8 @@ export function createCalls(
   })
   async function leaveMissedCall(account: Did, { id, peer, kind }: Omit<Call, 'stage'>): Promise<void> {
     if (kind === 'file') return
-    // Catching up does not cover the note, so it is repeated until its receipt. Nodes without period keys send no receipt for it.
+    // Catching up does not recover a missed call, so the message is repeated until its receipt arrives. Nodes without period keys
+    // send no receipt for it.
     const message = { ...missedMessage, optional: !(await delivery.contact(account, peer))?.periods }
     await records(account).update((batch) => delivery.send(batch, account, message, { id, kind }, [peer]))
   }

@@ -14,7 +14,7 @@ interface Draft {
   place: string
 }
 
-/** The conversation, if the place is that of its new notes. */
+/** The conversation that a draft of new notes belongs to. Empty for other drafts. */
 const conversationsOf = ({ place }: Pick<Draft, 'place'>): string[] => /^note ([a-z\d]{26})$/.exec(place)?.slice(1) ?? []
 
 /** Whether it holds a recovery phrase, or a link that invites, pairs or signs in. */
@@ -57,7 +57,7 @@ export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: P
       async 'drafts.set'({ place, text }, { account, scope }) {
         const cache = await cacheOf(place, scope)
         const draft = { text, place, time: context.clock.now() }
-        // The earlier draft goes too, because it may hold the beginning of the phrase.
+        // The earlier draft is deleted too, because it may hold the beginning of the recovery phrase or link.
         const withheld = grantsAccess(text)
         await (text && !withheld ? cache.put(account, place, draft) : cache.delete(account, place))
         return withheld ? { withheld } : {}

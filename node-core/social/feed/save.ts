@@ -28,7 +28,7 @@ export const savedCopies = (records: Records): Promise<{ post: string; conversat
     (await records.all(savedPosts)).map(({ key, value }) => ({ post: key, conversation: value })),
   )
 
-/** The saved copy of an own share is a copy of that share's conversations. */
+/** When the user saves their own post, records the share's conversations as the originals of the saved copy. */
 export async function traceSavedPost(batch: RecordBatch, post: string, copy: ConversationId): Promise<void> {
   const share = await batch.get(shares, post)
   const originals = share && conversationsIn(share)

@@ -31,7 +31,7 @@ const FIRST_MARK = 'circles'
 
 const isOfReply = ({ kind, key }: Notice): boolean =>
   kind === 'guest-reply' || ((kind === 'reply' || kind === 'mention') && key !== undefined)
-/** A circle's posts share a notification, which goes once all are seen. */
+/** Whether a notification is about a single post. A circle's posts share one, which counts as read once all are seen. */
 const isOfPost = (notice: Notice): boolean =>
   notice.kind === 'share' ? !notice.circle : (notice.kind === 'mention' || notice.kind === 'quote') && !isOfReply(notice)
 
@@ -76,7 +76,7 @@ export function createUnread(
     time: (time) => time,
     limits: () => ({ items: 2, bytes: Infinity }),
   })
-  /** By post: when it was seen by itself. A circle's mark takes over once none of its posts is left unseen. */
+  /** When each post was seen individually. Once all of a circle's posts are seen, the circle's mark covers them. */
   const seenPosts = createCache<number>(context, {
     name: 'feed.posts-seen',
     source: 'none',

@@ -104,7 +104,7 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
       const host = parseHost(given)
       // A host needs HTTPS, unless it is on the same server as a directory without it.
       if (!host || !(host.startsWith('https:') || isBeside(host, url))) return []
-      // The makers' own host is a demonstration, which they ask people not to rely on.
+      // privatebin.net is only a demonstration, and PrivateBin's makers ask people not to rely on it.
       if (new URL(host).hostname === 'privatebin.net') return []
       // The directory writes AQ for an unknown country.
       return { url: host, ...(/^(?!AQ)[A-Z]{2}$/.test(country) && { country }) }

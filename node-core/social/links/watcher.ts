@@ -67,7 +67,7 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
     await (isThere ? change(account, upload, ['lost'], { stage: 'live' }) : change(account, upload, ['live'], { stage: 'lost' }))
   }
 
-  /** Only a read that fails confirms a deletion. */
+  /** Deletes an upload, and confirms that by checking that the host no longer serves it. */
   async function deleteAtHost({ host: url, id, deleteToken = '' }: z.output<typeof deletion>): Promise<void> {
     const host = hosts.at(url)
     await host.delete(id, deleteToken).catch(ignoreErrors('link-host-refused'))
@@ -84,7 +84,7 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
     retry: async (upload) => (await deleteAtHost(upload).then(() => true, ignoreErrors())) ?? false,
   })
 
-  /** An upload whose time is over needs no answer. */
+  /** Deletes an upload. If the upload has expired anyway, the host need not confirm. */
   async function remove(account: Did, upload: StoredUpload): Promise<void> {
     // From now on the link stays ended, even if the share opens again.
     await change(account, upload, ['unchecked', 'live', 'lost'], { stage: 'deleting' })

@@ -81,7 +81,7 @@ export function changeHandlers(
       const change: StoredMessage = { ...withoutContent(target), time, change: { kind: 'delete', target: target.id } }
       const deleted = applyChange(target, change)
       if (deleted === target) return
-      // A request keeps no changes, only their results.
+      // A message request stores no separate changes, only the changed messages.
       if (turn.chat.state === 'request') turn.messages.push(change)
       else turn.writes.push((batch) => history.replace(batch, deleted))
     })

@@ -141,7 +141,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await flush(turn, ready)
     }
     if (!fresh) return
-    // This copy of a deletion waits for the end of a block.
+    // A deletion is not withheld from blocked members. This copy of it is sent when the block ends.
     if (blocked.length > 0 && fresh.change?.kind !== 'delete')
       fresh.withheld = [...new Set([...(fresh.withheld ?? []), ...blocked])]
     turn.messages.push(fresh)

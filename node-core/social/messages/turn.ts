@@ -63,8 +63,8 @@ export interface Turn {
 }
 
 /**
- * `create` makes the chat if it is unknown. Without it: error `not-found`. A turn that `onlyDeletes` also runs while a revoked device's
- * changes wait, and then leaves the keys alone, as on a node that is not the home node.
+ * `create` makes the chat if it is unknown. Without it: error `not-found`. With `onlyDeletes`, the turn also runs while a revoked
+ * device's changes await review. It then leaves the chat's keys alone, as any node but the home node does.
  */
 export type WithChatLock = <T>(
   account: Did,

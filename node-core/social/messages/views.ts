@@ -51,7 +51,7 @@ export function createViews(
     return chat
   }
 
-  /** A token sees a message without the part that it may not read of the library. */
+  /** Removes from each message any library content that the token may not read. */
   async function withinScope({ account, scope }: ScopedCall, messages: readonly StoredMessage[]): Promise<StoredMessage[]> {
     if (!messages.some(({ shared }) => shared)) return [...messages]
     const closed = new Set(await closedAmong(await scope(), messages, (message) => sourcesOf(message, account)))

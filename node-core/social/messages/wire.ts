@@ -163,8 +163,9 @@ export const resendMessage = defineMessage(
 export type Resend = z.output<typeof resendMessage.schema>
 
 /**
- * Deletes one of the sender's chat messages. It needs none of the chat's keys, so it passes a block and a pause. The deletion is also
- * sent as `chats.data`, which keeps the sender's numbers complete, and applies to a message that arrives later.
+ * Deletes one of the sender's chat messages. It needs none of the chat's keys, so a block or a pause does not stop it. The
+ * deletion is also sent as `chats.data`, which leaves no gap in the sender's message numbers, and covers a message that arrives
+ * later.
  * @since 0.9.0
  */
 export const deleteMessage = defineMessage('chats.delete', control.removal, z.object({ chat: chatId, message: chatId }), {

@@ -35,7 +35,7 @@ export interface Question {
   detail: number
   /** What has been asked about already, such as one missing file. */
   reasons: string[]
-  /** The date of the contact's newest envelope that could not be read. `isAwaited` until a later question is answered. */
+  /** The date of the contact's newest unreadable envelope. `isAwaited` is true until the contact answers a later question. */
   unreadable?: { time: number; isAwaited: boolean } | undefined
   /** The summary's id, its id in the outbox, and how many pages of its answer have arrived in order. */
   sent?: { id: string; message: string; pages: number } | undefined

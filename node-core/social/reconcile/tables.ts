@@ -35,7 +35,7 @@ export const markRestoredQueries = (backup: number): Query[] => [
   { sql: 'DELETE FROM restored', parameters: [] },
   { sql: 'INSERT INTO restored (account, backup) SELECT id, ? FROM account', parameters: [backup] },
 ]
-/** Follows `markRestoredQueries`, in a store of schema 28 or later. */
+/** Run this after `markRestoredQueries`. Needs schema 28 or later. */
 export const markLinksUncheckedQuery = (closesLinks: boolean): Query => ({
   sql: 'UPDATE restored SET links = ?',
   parameters: [restoredLinkStates[closesLinks ? 'closed' : 'open']],

@@ -1,4 +1,7 @@
-/** Finds the credentials in the posts that assistants can search while the node is idle, the newest first. It waits for the first assistant. */
+/**
+ * While the node is idle, finds the credentials in the posts that assistants can search, the newest first. Does nothing until an
+ * assistant has access.
+ */
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { createIdleWork } from '../../base/idle-work.ts'
 import { ignoreErrors } from '../../contract/errors.ts'

@@ -39,7 +39,7 @@ export const isReader = ({ members, invited }: Roster, who: string): boolean => 
 export const predatesReader = ({ members, invited, history }: Roster, who: string, epoch: number): boolean =>
   !history && ((members.get(who) ?? invited.get(who))?.since ?? 0) > epoch
 
-/** Error: `unavailable` while a revoked device's changes wait, unless the share is revoked or this is `forOwner` to look at. */
+/** Error: `unavailable` while a revoked device's changes await review, unless the share is revoked or `forOwner` is set. */
 export async function loadAccess(
   deps: SharingDeps,
   account: Did,

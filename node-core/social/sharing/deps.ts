@@ -85,7 +85,10 @@ export interface SharingServices {
   invite: Handlers<Api>['delivery.invite']
 }
 
-/** If it fails, the share stays held, and the list of problems names it. Without `id`, it retries those that waited for a file. */
+/**
+ * Applies another computer's restrictions to a share. After a failure, the share stays held and is listed as a problem. Without
+ * `id`, retries the shares that waited for a file.
+ */
 export type ApplyRestrictions = (account: Did, id?: string) => Promise<void>
 
 /** Shared by the modules of this feature. */

@@ -188,8 +188,8 @@ const textFields = new Set([
 ])
 
 /**
- * `given`, with the phrases that the share hides and today's rules alone would show. Only an edit that the author has previewed
- * may show those.
+ * Adds to `given` the phrases that the share hides but the current rules would show. Only an edit that the author has previewed
+ * may reveal them.
  */
 async function stillHiding(
   deps: SharingDeps,

@@ -102,7 +102,10 @@ async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Pr
   return JSON.stringify(progress) === JSON.stringify(found.progress) ? found : { ...found, progress: { ...progress, revision } }
 }
 
-/** Takes back what is queued, which may show what another computer hid. The edition matches none, so the share is sent again later. */
+/**
+ * Cancels the share's queued messages, which may show what another computer hid. The edition `mixed` matches no real one, so the
+ * share is sent again later.
+ */
 async function hold({ delivery }: SharingDeps, batch: RecordBatch, found: Access): Promise<Access> {
   const { progress } = found
   if (progress.messages.length === 0) return found

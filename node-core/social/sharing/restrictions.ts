@@ -19,7 +19,7 @@ function common<T>(a: List<T>, b: List<T>): T[] | undefined {
   return a?.filter((item) => others.has(JSON.stringify(item)))
 }
 
-/** The choices for later edits and updates, which therefore reveal nothing that either version hid. */
+/** Combines both versions' choices, so that later edits and updates reveal nothing that either version hid. */
 export function unitedSource(own: ShareSource, { source: other, texts, selects }: Unapplied): ShareSource {
   const sameItems = common(own.items, other.items)
   const selection: ShareSource = {
@@ -52,7 +52,7 @@ export function unitedSource(own: ShareSource, { source: other, texts, selects }
 
 /** Identifies a file by its bytes. */
 const fileIds = ({ files }: Contents): string[] => files.map((bytes) => hash('sha256', bytes))
-/** Stand-ins are numbered in order, so one that is left out renumbers the others. */
+/** Text without its stand-ins, for comparing. Their numbers differ between versions that leave out different units. */
 const plain = (text = ''): string => text.split(STAND_IN).join('\0')
 
 /** `own` without the units and files that `other` lacks. Both must hide the same words. */
@@ -64,7 +64,7 @@ export function commonContents(own: Contents, other: Contents): Contents {
     )
   const shared: PostUnit[] = []
   let at = 0
-  /** A left-out unit that began a message, whose next unit then begins it. */
+  /** The first unit of the current message. If it is left out, the next unit that is kept begins the message. */
   let opening: PostUnit | undefined
   for (const { added, removed, count } of diffArrays(keysOf(own, ownFiles), keysOf(other, otherFiles))) {
     if (added) continue

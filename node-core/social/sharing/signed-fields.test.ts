@@ -76,7 +76,7 @@ it('computes the released digests of an invite file', () => {
   expect(fileDigestOf('k', splitFacts(parsed).content)).toBe('00e318b29989ad94599d3c4fa3e5200e40b5fd08dbcbba622739415cbbfd9e1a')
 })
 
-it('signs later fields and values as a release reads them', () => {
+it('signs unknown fields and values as an older release would read them', () => {
   const later = {
     mood: 'glad',
     units: [{ role: 'critic', kind: 'chart', text: 'Rye', colour: 'brown' }],
@@ -87,7 +87,7 @@ it('signs later fields and values as a release reads them', () => {
 })
 
 // A member who passes a post on could forge a field that no signature covers.
-it('knows every field of a post as signed or as unsigned', () => {
+it('lists every field of a post as either signed or unsigned', () => {
   const unsigned = ['audience', 'edits', 'extent', 'highlight', 'permissions', 'projects', 'revision']
   expect(new Set(wirePost.keyof().options)).toEqual(new Set([...signedFields.post, ...unsigned]))
   expect(postContent.keyof().options).toEqual(signedFields.content)

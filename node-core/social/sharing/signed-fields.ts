@@ -18,7 +18,7 @@ export const signedFields = {
   quote: words('id author text url'),
 } as const
 
-/** A release reads a value that it does not know as the first of its list, so a later value is signed as that one. */
+/** Each release reads an unknown value as the first in its list. So a value that is added later is signed as that first one. */
 const roles = words('assistant user system tool')
 const unitKinds = words(
   'prose heading list quote code table math image html reasoning tool-call tool-result artifact attachment unknown',

@@ -66,11 +66,11 @@ export const storedShare = z.object({
   draft: z.boolean(),
   /** Absent once revoked. */
   snapshot: snapshot.optional(),
-  /** Present until `unapplied.ts` has applied their restrictions to `snapshot`. Meanwhile the share is held. */
+  /** Versions that lost a merge. The share is held until `unapplied.ts` has applied their restrictions to `snapshot`. */
   unapplied: z.array(unapplied).optional(),
   /** A revoked share's title in the author's own list, until its conversation is deleted. */
   revokedTitle: z.string().optional(),
-  /** The conversations that a revoked share came from, whose rule also covers that title. */
+  /** The conversations that a revoked share came from. If one is private or deleted, that also applies to `revokedTitle`. */
   revokedFrom: z.array(z.string()).optional(),
   policy,
   linkKey: symmetricKey,

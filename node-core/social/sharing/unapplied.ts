@@ -51,7 +51,7 @@ export function createApplyRestrictions(deps: SharingDeps, signal: AbortSignal):
     if (!shareSource.safeParse(source).success) throw new VivimError('too-large')
     const composed = await redacted(contents, source)
     const shared = composed.content.units.length
-    // Without its hash, a later edit cannot take what was left out from the conversation again.
+    // Clear the selection's hash, so that a later edit cannot reload the left-out units from the conversation.
     const selection = shared < count ? { ...snapshot.selection, hash: '' } : snapshot.selection
     const prepared = { ...composed, selection, omitted: 0, parts: { shared, total: shared } }
     return await snapshotOf(deps, deps.openPackage, account, share, prepared, {})

@@ -4,7 +4,10 @@ import { requireOpenPosts, type Scope } from '../../contract/scope.ts'
 type Named = Partial<Record<'share' | 'post', string>>
 type Handler = (input: Named, call: { scope: Scope }) => unknown
 
-/** Each method fails with `not-found` if it names a closed post. A share whose source is only deleted can still be revoked. */
+/**
+ * Makes each method fail with `not-found` if it names a closed post. A share that is closed only because its source is deleted
+ * can still be revoked.
+ */
 export const withinScope = <Handlers extends object>(handlers: Handlers): Handlers =>
   Object.fromEntries(
     Object.entries(handlers as Record<string, Handler>).map(([name, handler]): [string, Handler] => [

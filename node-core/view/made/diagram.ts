@@ -8,7 +8,9 @@ export const mermaidOptions = {
   config: { securityLevel: 'strict', maxEdges: 500, maxTextSize: diagramLimits.characters, suppressErrorRendering: true },
 } as const
 
-/** A node's label in square brackets or braces, or an edge's label. A bracket right inside the opening one makes another shape. */
+/**
+ * A node's label in brackets or braces, or an edge's label. Doubled brackets such as `[(` set a node's shape, and do not match.
+ */
 const label =
   /"[^"\n]*"|(?<=[\p{L}\p{N}_])(?:\[(?![[(/\\"])(?:(?:[^[\]"\n]|\[[^[\]"\n]*\])+)\]|\{(?![{"])[^{}"\n]+\}|\((?![(["])(?:(?:[^()"\n]|\([^()"\n]*\))+)\))|(?<=[->=.] ?)\|[^|"\n]+\|/gu
 

@@ -11,7 +11,7 @@ const wordsOf = (node: Nodes, depth = 0): string =>
       ? node.children.map((child) => wordsOf(child, depth + 1)).join(' ')
       : ''
 
-/** For a block whose children set `dir`, where `auto` fails. Undefined without letters. */
+/** The direction of a block whose children have their own `dir`, which `dir="auto"` would skip. Undefined without letters. */
 export const directionOf = (node: Nodes): 'ltr' | 'rtl' | undefined => textDirection(wordsOf(node))
 
 export const dirFor = (node: Nodes): 'rtl' | 'auto' => (directionOf(node) === 'rtl' ? 'rtl' : 'auto')

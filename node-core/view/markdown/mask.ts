@@ -10,7 +10,7 @@ export interface Piece extends Omit<Span, 'kind'> {
   kind: 'formula' | 'display' | 'address'
 }
 
-/** A piece is {@link PIECE}, a character that numbers it, and {@link FILLER} up to its length. */
+/** In the masked text, a piece becomes {@link PIECE}, a character for its number, and {@link FILLER} up to its length. */
 export const PIECE = 0xfdd2
 export const FILLER = 0xfdd3
 export const FIRST_NUMBER = 0x4e00
@@ -22,8 +22,8 @@ const reserved = /[\ufdd2-\ufdef]/g
 const masks = /\ufdd2(.)\ufdd3+|[\ufdd4-\ufdef]/g
 
 /**
- * The parser's time grows with the square of a paragraph's emphasis marks and brackets. Beyond this many, the rest of them are text.
- * A line of a list or a table is usually a paragraph of its own. It may only look like one, so such lines also have a limit together.
+ * Parsing takes quadratic time in a paragraph's emphasis marks and brackets, so those beyond `paragraph` become plain text. Each
+ * list item or table row counts as a paragraph. The parser may not agree, so `lines` also limits such lines together.
  */
 const MAX_DELIMITERS = { paragraph: 400, lines: 3000 } as const
 const delimiter = /\*+|_+|~+|[[\]]|\n[ \t>]*(?:\r?\n|\|(?=.*\|)|[-*+] (?=\S)|\d{1,9}[.)] (?=\S))/g
@@ -42,7 +42,9 @@ function longOpenBrackets(prose: string): number[] {
   return [...long, ...open.filter((start) => prose.length - start > MAX_LABEL)]
 }
 
-/** GFM ends a bare address only at a space. These languages go on without one: after a mark, a bracket or the host's name. */
+/**
+ * GFM ends a bare URL only at a space. In scripts without spaces, it must also end at punctuation, a bracket or the host's name.
+ */
 const address = new RegExp(
   String.raw`(?<![\w<="'/]|\]\()https?://(?:[\w.:-]{1,300}(?=[${unspaced}])|(?:[^\s<>()*\x60\ufdd0-\ufdef，。、；：！？（）「」『』【】《》]|\([^\s()]{0,100}\)){1,2000}` +
     String.raw`(?=[\ufdd0，。、；：！？（）「」『』【】《》]|(?:\)|\*\*)[*)]{0,3}[${unspaced}]))`,

@@ -89,7 +89,7 @@ describe('markers', () => {
     ['```\n:::\n```\n`【1†a】` 【大事】', '```\n:::\n```\n`【1†a】` 【大事】'],
   ])('are removed from %j outside code', (text, shown) => expect(withoutMarkers(text)).toBe(shown))
 
-  it('give way to a citation that ends within one', () => {
+  it('are replaced whole by a citation that ends inside them', () => {
     expect(markCitations('Frost \ue200cite\ue202turn0\ue201.', [{ number: 1, start: 5, end: 9 }])).toBe('Frost \ufdd00\ufdd1.')
   })
 })
@@ -125,7 +125,7 @@ describe('the text that the parser gets', () => {
     },
   )
 
-  it.each(['[a', '![a', '[a]'])('leaves no bracket open before the rest of %j repeated', (one) => {
+  it.each(['[a', '![a', '[a]'])('has no unclosed bracket when %j is repeated', (one) => {
     const { text } = mask(one.repeat(3000))
     expect(text.split('[').length).toBe(text.split(']').length)
   })

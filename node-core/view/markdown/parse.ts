@@ -21,7 +21,7 @@ export function parseMarkdown(text: string, definitions = '', longest = LONGEST)
   try {
     const masked = mask(definitions ? `${text}\n\n${definitions}` : text)
     const tree = fromMarkdown(masked.text, {
-      // A block of HTML is shown as its source, which a line such as `<br>` must not start.
+      // HTML blocks are shown as source. Turn them off if all tags are formatting tags, or a line such as `<br>` would start one.
       extensions: [...markdownSyntax, pieceSyntax, hasOnlyInlineTags(text) ? { disable: { null: ['htmlFlow'] } } : {}],
       mdastExtensions: [gfmFromMarkdown(), piecesToTree(masked.pieces)],
     })

@@ -7,7 +7,10 @@ import css from './shell.module.css'
 
 const shortened = (count: number): number | string => (count > 99 ? '99+' : count)
 
-/** The number of unread notifications, in the tab's title and on an installed app's icon. The bell leaves out what Feed and Messages count. */
+/**
+ * The number of unread notifications, in the tab's title and on an installed app's icon. The bell's number leaves out those that
+ * Feed and Messages already count.
+ */
 export default function UnreadBadge() {
   const enabled = Boolean(useProfile().data?.profile)
   const { unread: known, elsewhere = 0 } = useRead(notifications['notifications.list'], { limit: 1 }, { enabled }).data ?? {}

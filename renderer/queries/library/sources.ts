@@ -7,7 +7,10 @@ import { useRead } from '../api.ts'
 /** No event announces that a source has stopped. */
 export const useSources = ({ fresh = true } = {}) => useRead(capture['sources.list'], {}, { fresh })
 
-/** Only the user can bring a new export. A folder is read automatically, so its silence more often means a break. */
+/**
+ * Weeks without new chats before a source is stale. Folders are read automatically, so a gap there more often means that the user
+ * took a break.
+ */
 const STALE_WEEKS = { export: 1, folder: 3 }
 
 /** The sources that have brought nothing for a while, and that the user can update. */

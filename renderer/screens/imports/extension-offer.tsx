@@ -4,7 +4,7 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { useIsTouch } from '../../components/hooks/use-media.ts'
 import { lacksExtension, useSources } from '../../queries/library/sources.ts'
 
-/** Tells someone who has imported chats how to do without the next export. */
+/** Offers the browser extension to someone who has imported chats, so that they need no further export. */
 export function ExtensionOffer() {
   const text = useText()
   const [{ declinedExtension }] = usePreference()

@@ -33,8 +33,8 @@ export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry =
 })
 
 /**
- * Puts the starred conversations first. They have a list of their own, because an old one is not on the loaded pages of `all`.
- * `all` shows a new star before that list does.
+ * Puts the starred conversations first. `starred` is a separate query, because an old conversation may not be on the loaded pages
+ * of `all`. Both lists are searched, because a new star appears in `all` first.
  */
 export function withStarredFirst(
   all: readonly Summary[],

@@ -102,7 +102,7 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
           if (event.shiftKey && onRange) onRange(entry.id)
           else onSelect(entry.id, !selected)
         }}
-        // The link passes no click with Shift to `onClick`.
+        // The link does not call `onClick` for a Shift-click, so the click is captured here.
         onClickCapture={(event) => {
           if (!event.shiftKey || !onRange) return
           event.preventDefault()

@@ -1,4 +1,4 @@
-/** Lets a link's reader go on with the conversation in an assistant. The prompt is made in the browser, and nothing is stored. */
+/** Lets a link's reader continue the conversation in an assistant. The prompt is made in the browser, and nothing is stored. */
 import { useState } from 'react'
 import type { Part } from '../../../node-core/contract/content.ts'
 import { continuationBudgets } from '../../../node-core/contract/library/continuation.ts'

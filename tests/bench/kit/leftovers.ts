@@ -28,7 +28,7 @@ const patterns: Readonly<Record<string, RegExp>> = {
 }
 
 const kit: Kit = {
-  // A block is prose that a stray fence swallowed if it has bold text, and begins with a blank line or holds the start of another block.
+  // Detects prose that a stray fence turned into code: it has bold text, and starts with a blank line or holds another fence.
   Code: ({ code, language }) =>
     !language && /^\s*\n|\n```\w/.test(code) && /\*\*[^*\n]+\*\*/.test(code) ? '```' : h('pre', null, code),
   Formula: ({ source, display = false }) => (mathml(source, display) ? ' ' : `${UNREADABLE_FORMULA} ${source}`),

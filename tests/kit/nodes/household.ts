@@ -65,7 +65,7 @@ export async function newHome(cleanup: AsyncDisposableStack) {
     laptop,
     friend,
     circle,
-    /** They replace the public servers. */
+    /** Environment variables that replace the public servers. */
     variables,
     /** A folder on the NAS, which does not exist yet. */
     nasFolder: join(folder, 'apps', 'vivim'),

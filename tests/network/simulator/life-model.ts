@@ -9,7 +9,7 @@ import type { Machine } from './machine.ts'
 import { nodeOf, titlesForToken, titlesOn } from './own-computers.ts'
 
 export const RESTRICTIONS = ['member', 'group', 'circle', 'post', 'private', 'deleted', 'followers', 'block'] as const
-/** Hiding a word is chosen apart from the others, so that it changes no seed's other choices. */
+/** `hidden` has its own random choice, so that existing seeds keep their other choices. */
 export type Restriction = (typeof RESTRICTIONS)[number] | 'hidden'
 /** Bo hears of these. */
 export const SHARED_RESTRICTIONS: readonly Restriction[] = ['member', 'group', 'circle', 'post']

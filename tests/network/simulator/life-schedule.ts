@@ -44,7 +44,7 @@ async function visitWithFaults(life: Life, mayLoseOwnMail: boolean): Promise<voi
     if (isAda && computers.length > 1 && oneIn(2)) await becomeHome(life, machine)
     if (isAda && oneIn(3)) await life.edit(machine)
     if (isAda && oneIn(3)) await life.close(machine)
-    // One computer has nobody to conflict with.
+    // Conflicting edits need at least two computers.
     const hiding = isAda && computers.length > 1 && chanceOf(`hiding ${life.steps}`).pick(['close', 'edit', '', ''] as const)
     if (hiding) await life[hiding](machine, 'hidden')
     if (machine !== cy) await life.write(machine).catch(allowRefusal)

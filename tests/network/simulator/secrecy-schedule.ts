@@ -32,7 +32,10 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
   let written: { text: string; writer: Machine; step: number }[] = []
   /** When a machine read mail from an account, and that mail's date. */
   let heard: { by: string; from: string; read: number; sent: number }[] = []
-  /** Visits of a computer that has missed a later switch. Friends prefer the other computer's card, so these end no silence. */
+  /**
+   * Visits of a computer that has missed a later switch of the home node. Friends prefer the other computer's card, so these
+   * visits give them no new keys.
+   */
   const outranked: { from: number; until: number }[] = []
   let latestTerm = 0
   const backedUpKeys: Uint8Array[] = []

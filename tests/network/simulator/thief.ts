@@ -64,7 +64,7 @@ export function keysInBackup(directory: string, machine: Machine): Uint8Array[] 
 }
 
 export function createThief(mails: readonly Mail[]) {
-  /** Of every account and computer, which is more than any disk or backup holds. */
+  /** The lasting keys of every account and computer, which is more than any one disk or backup holds. */
   const lasting = { mail: new Map<string, X25519KeyPair>(), envelopes: new Map<string, Uint8Array>() }
   const recorded: Recorded[] = []
   const slices = new Map<string, Uint8Array[]>()

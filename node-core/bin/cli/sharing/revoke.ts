@@ -10,7 +10,7 @@ import { awaitsDeletion } from './link.ts'
 const CONFIRMATION_POLLS = 10
 const CONFIRMATION_POLL_MS = 150
 
-/** A revoked draft is gone. */
+/** Undefined if the share is gone, as a draft is after its revocation. */
 const find = (node: NodeClient, share: string, signal: AbortSignal): Promise<Share | undefined> =>
   node.call('shares.get', { share }, signal).catch(ignoreErrors('not-found'))
 

@@ -79,7 +79,10 @@ export const restoreCommand = command({
   },
 })
 
-/** Unless it `mustOpen`, it asks for no passphrase, and a store that cannot be opened now is no error. */
+/**
+ * Reads whether the restored store has a profile, and its restored links. Without `mustOpen`, it asks for no passphrase, and
+ * ignores a store that cannot be opened now.
+ */
 async function lookAtRestored(context: Context, started: number, mustOpen: boolean) {
   async function look() {
     await using node = await context.connect(mustOpen ? undefined : { unattended: true })

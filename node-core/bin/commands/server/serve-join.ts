@@ -69,7 +69,8 @@ export async function joinBeforeServing(context: Context, config: Config, genera
     try {
       if (await isJoined()) return
       if (restore && !page) throw new VivimError('bad-request', 'That link restores a home server. Add --home-server ADDRESS.')
-      // The Compose file keeps the link of an earlier restore. That link must not move the data aside when only the key is away.
+      // The Compose file still holds the link of an earlier restore. If only the key is missing, that used link must not set the
+      // data aside.
       const mustWait = backups === '' ? restore : !restore || isUsed()
       if (mustWait && !(await hasData())) {
         if (backups === '') show('no-backups', await nameOnHost(config, homeServerBackups ?? ''))
@@ -107,7 +108,7 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   if (page) await pause(1500 * REFRESH_SECONDS)
 }
 
-/** A link that leads nowhere must not keep a node from serving the account that it has. */
+/** Joins the account of `config.join`. If nobody answers the link, a node that already has an account must still start. */
 async function joinByLink(
   context: Context,
   config: Config,
@@ -160,7 +161,7 @@ function explain(error: unknown, isRestore: boolean): Parameters<Show> {
   return ['failed', detail ?? title]
 }
 
-/** A container's folder as the NAS's file manager shows it. One that could not be made stands for its parent. */
+/** A container's folder as the NAS's file manager shows it. If the folder does not exist, returns its parent. */
 async function nameOnHost({ dataDirectory, homeServerFolder }: Config, folder: string): Promise<string> {
   const [inner] = relative(dirname(dataDirectory), folder).split(sep)
   if (!inner || inner === '..') return folder

@@ -1,4 +1,7 @@
-/** A backup does not know of later revocations, and nobody can return the revocation of a link. So the user checks the links. */
+/**
+ * Lets the user check the links that a restore brought back. A backup lacks later revocations. Friends resend those of posts, but
+ * nobody else knows that a link was revoked.
+ */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { postId } from '../../social/ids.ts'

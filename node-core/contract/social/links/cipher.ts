@@ -83,8 +83,8 @@ async function gcm(
 }
 
 /**
- * A document has `settings`, which are authenticated with it. A comment has none. The page of a host that has turned compression off
- * cannot inflate, but every page reads a message that is not compressed.
+ * A document has `settings`, which are authenticated with it. A comment has none.
+ * The default is no compression, which every host's page can read. A host that has turned compression off reads nothing else.
  */
 export async function encryptMessage(
   secret: string,

@@ -57,7 +57,10 @@ export async function keptNotesHolder(
   return row ? [row.id] : []
 }
 
-/** The copies are followed by their tombstones in one append, so only other such copies lie between them. */
+/**
+ * Finds the standalone notes that were kept from a deleted conversation. Such notes are appended together with the conversation's
+ * tombstone, so the tombstone follows within a few events.
+ */
 const selectUnmarked = `SELECT n.name, n.sealed, n.created, n.updated FROM note n
   WHERE n.account = ? AND n.conversation = 0 AND n.deleted = 0 AND EXISTS (
     SELECT 1 FROM said_chunk s JOIN chunk k ON k.account = s.account AND k.id = s.chunk

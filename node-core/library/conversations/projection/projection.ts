@@ -146,7 +146,7 @@ export function libraryProjection(library: LibraryDeps): Projection {
       await tx.run('UPDATE damage SET applied = 0 WHERE account = ?', [account])
       for (const table of libraryTables) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
       await library.documents.clear(tx, account)
-      // What was read ahead refers to the old rows.
+      // The read-ahead position refers to the deleted rows. Without it, every conversation is summarized and scanned again.
       await tx.run("DELETE FROM follower WHERE account = ? AND name = 'read-ahead'", [account])
       await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name NOT IN (SELECT name FROM blob_ref WHERE account = ?)', [
         account,

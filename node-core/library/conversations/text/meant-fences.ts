@@ -3,8 +3,8 @@ import { codeBlocksIn } from '../../../text/markdown-fences.ts'
 import type { Block } from './markdown.ts'
 
 /**
- * A `markdown` block with code in it spans several blocks, so it is shown formatted. A block that begins with a fence which opens no
- * code becomes prose, and readers leave that fence out (`withoutOuterFences`).
+ * A `markdown` block with code in it spans several blocks, so it is shown formatted. If a block's first fence was not meant to
+ * open code, the block becomes prose, and `withoutOuterFences` hides that fence.
  */
 export function asMeant(text: string, blocks: Block[]): Block[] {
   const found = blocks.length > 1 ? codeBlocksIn(text) : undefined

@@ -4,9 +4,9 @@ import type { Contact } from '../types.ts'
 import { keyAt } from '../wire/periods.ts'
 
 /**
- * The confirmed time, if the recipient's period keys have run out only by a clock that is in doubt. A wrong clock must not make
- * a sender use the lasting key. The clock may also be right, and the recipient may have deleted the key for the confirmed time.
- * So an envelope under that key goes only over a connection, which reports a failure.
+ * Returns the last confirmed time, if the recipient has a period key for that time but none for this computer's unconfirmed
+ * clock. A wrong clock must not make a sender use the lasting key. If the clock is right, the recipient may have deleted the
+ * earlier key. So an envelope under that key goes only over a connection, where a failure is reported.
  */
 export function earlierKeyTime({ periods }: Contact, clock: Clock): number | undefined {
   if (keyAt(periods, clock.now())) return undefined

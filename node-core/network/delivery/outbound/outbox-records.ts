@@ -17,7 +17,7 @@ const messageSchema = z.object({
   tracked: z.boolean().optional(),
   /** Confirmations are recorded. Version 0.1.0 tracked only failures. */
   counted: z.boolean().optional(),
-  /** It only takes something back, and has no content. So it is retried for longer, and waits for no review, block or hold. */
+  /** Marks a withdrawal, which has no content. It is retried for longer, and waits for no review, block or hold. */
   lasting: z.boolean().optional(),
   answers: z.array(z.object({ type: z.string(), body: anyBytes })).optional(),
 })
@@ -57,7 +57,7 @@ export const confirmations = defineCollection({
   schema: z.object({
     id: z.string(),
     by: z.array(z.string()),
-    /** Those to whom it left under their lasting key, whether they have confirmed it or not. */
+    /** The recipients for whom the message was encrypted to their lasting key, whether they have confirmed it or not. */
     lastingKey: z.array(z.string()).optional(),
   }),
   group: ({ id }) => id,

@@ -18,7 +18,7 @@ it.each([
   ['By [redacted name 1].\nimport os', 'J. R. Brambati'],
   ['See [redacted]. Bye', 'acme.example'],
   ['To [redacted name 1], [redacted email]', 'Brambati, Ilse'],
-])('finds all of a revealed text that holds the punctuation that follows it in %j', (text, hidden) => {
+])('finds the whole revealed text, although it has the same punctuation as follows it in %j', (text, hidden) => {
   const shown = text.replace(/\[redacted.*?\]/, hidden)
   expect(revealedBetween(version(text), version(shown), true)).toEqual([hidden])
 })
@@ -37,6 +37,6 @@ it('finds a revealed name in an attached file', () => {
   expect(revealedBetween(before, after)).toEqual(['Ilse Brambati'])
 })
 
-it('takes nothing from an answer that was written again', () => {
+it('finds nothing revealed in an answer that was rewritten', () => {
   expect(revealedBetween(version('Write to [redacted email] today.'), version('Better ring them at noon.'))).toEqual([])
 })

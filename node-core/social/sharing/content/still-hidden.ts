@@ -27,7 +27,7 @@ export function revealedBetween(before: Version, after: Version, hasSameUnits = 
   ]
 }
 
-/** The source's phrases, and `revealed`. Error: `too-large`. */
+/** The phrases that the share hides, with `revealed` added. Error: `too-large`. */
 export function withRevealed({ redact = [] }: ShareSource, revealed: readonly string[]): string[] {
   const phrases = [...new Set([...redact, ...revealed])]
   if (phrases.length <= MAX_PHRASES) return phrases

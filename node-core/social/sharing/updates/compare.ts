@@ -59,8 +59,8 @@ function trimmed(before: readonly string[], after: readonly string[]): Change {
 }
 
 /**
- * Where two texts differ. Undefined for texts that are far apart. Only a common word ends a change, because the full stop after
- * a stand-in also matches one inside the hidden text.
+ * Where two texts differ. Undefined if they differ too much. A change ends only at a word that both texts have, not at
+ * punctuation: the full stop after a stand-in could also match one inside the hidden text.
  */
 function changesBetween(before: string, after: string): Change[] | undefined {
   const pieces = diffArrays(before.match(token) ?? [], after.match(token) ?? [], { maxEditLength: MAX_WORD_EDITS })
@@ -113,7 +113,7 @@ export function revealedBy({ added, removed }: Difference): string[] {
   return phrasesIn(removed.filter(({ text }) => STAND_IN.test(text)).flatMap(inUnit))
 }
 
-/** The same for two texts that are known to have the same source. */
+/** The phrases that `hidden` redacts and `shown` does not, for two texts that are known to have the same source. */
 export const revealedIn = (hidden = '', shown = ''): string[] =>
   hidden !== shown && STAND_IN.test(hidden) ? phrasesIn(inPlaceOfStandIns(changesBetween(hidden, shown))) : []
 

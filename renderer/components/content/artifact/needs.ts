@@ -27,7 +27,7 @@ const provided = new Map<string, readonly Library[]>([
   ['fonts.googleapis.com', []],
 ])
 const MAX_NAMED = 8
-/** D3's own file under any version's name, or one of the modules that it includes. */
+/** Matches D3's main file, with or without a version in its name, and the modules that D3 includes. */
 export const isD3 =
   /^d3(?:-(?:array|axis|color|drag|force|format|geo|hierarchy|interpolate|scale|scale-chromatic|selection|shape|time|time-format|transition|zoom))?(?:\.v\d)?(?:\.min)?(?:\.js)?$/
 

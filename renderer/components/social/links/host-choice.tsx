@@ -20,7 +20,7 @@ export function useLinkHost(enabled = true): LinkHost | null | undefined {
 
 export const nameOfHost = (url: string): string => new URL(url).host
 
-/** A ref for what the user must read before pressing the dialog's button. On a phone, it can appear below the edge. */
+/** A ref that scrolls into view what the user must read before confirming. On a phone, it may be off the screen. */
 export const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
 
 /** `children` are further ways to get a link. */

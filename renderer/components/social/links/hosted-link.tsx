@@ -61,17 +61,17 @@ export function Uploading({ host }: { host: string }) {
 
 export interface MakeProps {
   share: Share
-  /** Goes inside the link. */
+  /** An invite to include in the link. */
   invite?: string | undefined
   failure?: unknown
   failedAt?: string | undefined
-  /** If given, a new link is copied, and this is called. */
+  /** If given, a new link is copied to the clipboard, and then this is called. */
   copied?: (() => void) | undefined
 }
 
 const isHostFault = (error: unknown): boolean => isVivimError(error) && error.code.startsWith('link-host-')
 
-/** `failure` is that of the upload which the dialog has tried. After a host's failure, another host is suggested. */
+/** `failure` is the error of an upload that the dialog has already tried. If the host was at fault, another is suggested. */
 export function MakeLink({ share, invite, failure, failedAt, copied }: MakeProps) {
   const text = useText()
   const host = useLinkHost()

@@ -1,4 +1,4 @@
-/** Says before the press what readers without VIVIM will not get as the preview shows it. */
+/** Tells the author, before sharing, which parts will look different to readers without VIVIM than in the preview. */
 import type { z } from 'zod'
 import type { SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
@@ -18,7 +18,7 @@ interface Places {
   fediverse?: boolean
 }
 
-/** `isLoading` holds the dialog's button back, so that the notes come first. */
+/** The dialog disables its button while `isLoading`, so that the author sees the notes before sharing. */
 export function usePageNotes(
   { comment, title: _title, ...source }: z.input<(typeof webLinks)['web-links.preview']['input']>,
   preview: SharePreview | undefined,

@@ -10,7 +10,7 @@ import type { Review } from './use-review.ts'
 export function OwnNameQuestion({ review }: { review: Review }) {
   const text = useText()
   const write = useWrite(shares['shares.set-words'])
-  // In a plain post, the user has only just chosen the words.
+  // Skip the question for a plain post, whose words the user has just typed.
   const asked = review.preview?.nameModel && review.preview.ownName
   if (!asked || write.isSuccess) return null
   const { id, text: name } = asked

@@ -24,7 +24,7 @@ export function useVisibleSentence(details: readonly Find[]): string {
   return sentence.charAt(0).toLocaleUpperCase(intl.locale) + sentence.slice(1)
 }
 
-/** Says that “Hide all” leaves the faint marks. Empty if there are none, or if that button is not shown. */
+/** The sentence that says “Hide all” skips the doubtful finds. Empty if there are none, or if that button is not shown. */
 export function useLeftSentence({ details, words }: Review): string {
   const text = useText()
   return details.length > 0 && words.length > 0 ? text('redaction.doubtful.left') : ''

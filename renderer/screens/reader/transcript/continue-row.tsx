@@ -7,7 +7,7 @@ import { useAfterText } from '../after-text.ts'
 import { ownOriginal } from '../header/original-address.ts'
 import css from '../reader.module.css'
 
-/** The ways to go on, below the last message. */
+/** The buttons for continuing the conversation, below its last message. */
 export function ContinueRow({ conversation, leaf }: { conversation: Conversation; leaf: MessageId | undefined }) {
   const text = useText()
   const original = ownOriginal(conversation)

@@ -3,9 +3,9 @@ import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { arr, num, obj, objects, text } from '../fields.ts'
 
 const MAX_DEPTH = 6
-/** How a card looks or behaves. */
+/** Fields that only set how a card looks or behaves. */
 const setting = /(?:^|_)(?:ids?|colou?r|icon|style|mode|layout|type|lang|index)$|itude$|^show_|_feedback$/
-/** These say what they are without a label. */
+/** Fields whose values are clear without a label. */
 const unlabelled = /^(?:value|title|name|label|text|content|description|summary|prompt|question|url)$/
 const heading = /^(?:title|name|prompt|question)$/
 

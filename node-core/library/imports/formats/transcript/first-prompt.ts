@@ -11,7 +11,7 @@ import { messageOf, turnAt } from './turns.ts'
 const headerLine =
   /^\s*(?:# |<!--|[-*_=]{3,}\s*$)|^\W{0,6}(?:title|date|time|created|updated|started|exported|saved|generated|model|source|from|url|link|tags|\w* ?id|participants|messages|author)\b/i
 
-/** The other messages keep their ids. */
+/** Adds a first prompt without changing the ids of the other messages. */
 function prepend({ messages }: Conversation, parts: Conversation['messages'][number]['parts']): void {
   const [first] = messages
   if (!first) return
@@ -24,7 +24,7 @@ export function addFirstPrompt(conversation: Conversation, before: readonly stri
   const [first] = conversation.messages
   const preamble = before.join('\n').trim()
   if (first?.role !== 'assistant' || !preamble) return
-  // A selection that starts in the first prompt lacks that prompt's hidden label.
+  // Text that was selected from inside the first prompt lacks that prompt's label for screen readers.
   if (assistant.isSpoken) {
     prepend(conversation, [{ type: 'text', text: withoutControls(preamble) }])
     return
