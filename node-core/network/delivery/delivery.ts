@@ -5,7 +5,7 @@ import { assertAllIndexed } from '../../base/records/index.ts'
 import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
+import type { HttpClient, TxtLookup } from '../../ports/web.ts'
 import { createAnswerMailer } from './answers/mailer.ts'
 import { createParcelReceiver } from './answers/parcels.ts'
 import { createRequests } from './answers/requests.ts'
@@ -16,11 +16,11 @@ import { answerMessage } from './answers/wire.ts'
 import { createConfirmedTime } from './confirmed-time.ts'
 import { createContacts } from './contacts.ts'
 import { createCryptography } from './cryptography.ts'
-import { diagnose } from './diagnose.ts'
 import { createDiscovery } from './discovery.ts'
 import { createDomains } from './domains.ts'
 import { createFarewells } from './farewells.ts'
 import { createGate } from './gate.ts'
+import { deliveryHandlers } from './handlers.ts'
 import { createHandshake } from './handshake.ts'
 import { createHomeRole } from './home-role.ts'
 import { createIdentities } from './identities.ts'
@@ -34,8 +34,9 @@ import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createRetry } from './outbound/retry.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
-import { queueStatus, unsentInQueue } from './outbound/status.ts'
+import { unsentInQueue } from './outbound/status.ts'
 import { withBridgedStates } from './outbound/tracking.ts'
+import { createOwnAddresses } from './own-addresses.ts'
 import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createPeriodKeys } from './period-keys.ts'
@@ -44,19 +45,8 @@ import { createRenewals } from './renewals.ts'
 import { createRepair } from './repair.ts'
 import { createRevocationNotices } from './revocation-notices.ts'
 import { deliveryRoutes } from './routes.ts'
-import type {
-  Addresses,
-  Bridge,
-  Carrier,
-  Delivery,
-  Extension,
-  Filter,
-  NetworkMode,
-  Resolver,
-  Transport,
-  TransportHost,
-} from './types.ts'
-import { cardLimits, verifyGrants } from './wire/card.ts'
+import type { Bridge, Carrier, Delivery, Extension, Filter, NetworkMode, Resolver, Transport, TransportHost } from './types.ts'
+import { verifyGrants } from './wire/card.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 import { createWitness } from './witness.ts'
 
@@ -98,7 +88,8 @@ export async function createDelivery(
   const { config, clock } = context
   const filters: Filter[] = []
   const resolvers: Resolver[] = []
-  const providers: NonNullable<Extension['addresses']>[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
+  const addresses = createOwnAddresses(context, deps.localUrl)
+  const { publicUrl, profileUrl } = addresses
   const prekeyProviders: NonNullable<Extension['prekey']>[] = []
   const bridges: Bridge[] = []
   const carriers: Carrier[] = []
@@ -106,23 +97,8 @@ export async function createDelivery(
   const unreadableListeners: Parameters<Delivery['onUnreadable']>[0][] = []
   const networkListeners: (() => void)[] = []
   const groups = createGroupCheck()
-  let tunnel: { origin: string; withProfile: boolean } | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
-  const publicUrl = (): string | undefined => tunnel?.origin ?? configuredUrl()
-  const profileUrl = (): string | undefined => (tunnel?.withProfile ? tunnel.origin : configuredUrl())
-  function configuredUrl(): string | undefined {
-    const local = config.allowLoopbackPeers ? URL.parse(deps.localUrl() ?? '') : null
-    return config.publicUrl ?? (local && isLoopbackHost(local.hostname) ? local.origin : undefined)
-  }
-  async function addresses(): Promise<Addresses> {
-    const given = await Promise.all(providers.map((provider) => provider()))
-    const all = (kind: keyof Addresses): string[] =>
-      [...new Set(given.flatMap((one) => one[kind] ?? []))]
-        .filter(({ length }) => length <= cardLimits.addressLength)
-        .slice(0, cardLimits[kind])
-    return { urls: all('urls'), peers: all('peers'), relays: all('relays') }
-  }
   const enabled = (): boolean =>
     mode !== 'off' || ((identities.anyActive() || config.databaseUrl !== undefined) && publicUrl() !== undefined)
   function permit({ host }: URL): void {
@@ -133,7 +109,7 @@ export async function createDelivery(
   const localCard = async (who: Did): Promise<Uint8Array | undefined> =>
     enabled() && (await identities.canSign(who)) ? (await identities.signer(who)).card.bytes : undefined
   function extend(extension: Extension): void {
-    if (extension.addresses) providers.push(extension.addresses)
+    if (extension.addresses) addresses.add(extension.addresses)
     if (extension.resolve) resolvers.push(extension.resolve)
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
@@ -176,7 +152,7 @@ export async function createDelivery(
   const periodKeys = createPeriodKeys(context)
   const identities = createIdentities(context, {
     periodKeys,
-    addresses,
+    addresses: addresses.all,
     prekeyOf: async (account) => prekeyProviders[0]?.(account),
     mailboxesOf: async (account) => transports.find(({ mailboxes }) => mailboxes)?.mailboxes?.(account),
     onMisdated: (account): void => maintenance.review(account),
@@ -203,6 +179,7 @@ export async function createDelivery(
   const answers = createMailedReplyStore(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
   const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
+  const network = { http, handshake, enabled, publicUrl, allowsHost }
   transports.push(httpsTransport(http, handshake))
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const confirmedTime = createConfirmedTime(context, transports, enabled)
@@ -373,7 +350,7 @@ export async function createDelivery(
       retryNow()
     },
     setPublicUrl(url, { withProfile } = { withProfile: true }) {
-      tunnel = url === undefined ? undefined : { origin: new URL(url).origin, withProfile }
+      addresses.setTunnel(url, withProfile)
       addressesChanged()
       retryNow()
     },
@@ -394,28 +371,7 @@ export async function createDelivery(
           context.accounts().filter(({ did }) => !owner || !context.config.databaseUrl || did === owner),
         ),
     }),
-    handlers: {
-      ...domains.handlers,
-      'delivery.diagnose': ({ host }, { signal }) =>
-        diagnose(context, { http, handshake, enabled, publicUrl, allowsHost }, host, signal),
-      'delivery.status': async (_input, { account }) => ({
-        home: await identities.describeHome(account),
-        enabled: enabled(),
-        publicUrl: publicUrl() ?? null,
-        clock: clocks.problem(),
-        ...((await notices.hasRevocationNotice(account)) && { revoked: true as const }),
-        ...(await queueStatus(context, outbox.queue, account)),
-      }),
-      async 'delivery.retry'(_input, { account }) {
-        await outbox.queue.retry(account, true, 0)
-        for (const bridge of bridges) await bridge.retry?.(account)
-        return {}
-      },
-      async 'delivery.set-home'(_input, { account }) {
-        await maintenance.becomeHome(account)
-        return identities.describeHome(account)
-      },
-    },
+    handlers: deliveryHandlers(context, { ...network, bridges, clocks, domains, identities, maintenance, notices, outbox }),
     async openAccount({ did }) {
       maintenance.forget(did)
       if (config.databaseUrl === undefined) await confirmedTime.load(did)

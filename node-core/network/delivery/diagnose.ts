@@ -13,7 +13,7 @@ import { parseObject } from './wire/encoding.ts'
 
 type Diagnosis = Output<(typeof delivery)['delivery.diagnose']>
 type Check = Diagnosis['checks'][number]
-interface DiagnoseDeps {
+export interface DiagnoseDeps {
   http: HttpClient
   handshake: Handshake
   enabled(): boolean
