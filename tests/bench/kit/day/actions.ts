@@ -77,5 +77,5 @@ export async function* actions(page: Page, { post, chat, conversation }: Account
   yield ['preview', await time({ click: ['main button', '^Share$'] }, [dialog, 'Post 0\\.'])]
   await page.getByRole('dialog').getByRole('checkbox', { name: 'Friends', exact: true }).check()
   await page.locator(`${dialog} button:enabled`, { hasText: /^Share$/ }).waitFor()
-  yield ['share', await time({ click: [`${dialog} button`, '^Share$'] }, [`${dialog} button`, '^Done$'])]
+  yield ['share', await time({ click: [`${dialog} button`, '^Share$'] }, ['a[href^="/shares/"]', '^Manage$'])]
 }
