@@ -43,6 +43,9 @@ it.each<[string, Step[], string]>([
   ['one of two answers', [sure(11, a), read(14)], 'restored'],
   ['all answers, with mail still unread', [sure(11, a), sure(11, b)], 'current'],
   ['two answers with a gap between them', [sure(11, a), gap(32), sure(32, b), read(32)], 'restored'],
+  ['30 days of silence', [read(25), read(40)], 'current'],
+  ['30 days that end in a gap, in which the answers expired', [gap(45), read(45), read(60), read(74)], 'restored'],
+  ['30 days of silence after a gap', [gap(45), read(60), read(75)], 'current'],
 ])('judges a restored owner’s list after %s', (_, steps, state) =>
   expect(stateAfter(steps, own, { reason: 'restored', since: 10 * DAY, answers: {} })).toBe(state),
 )

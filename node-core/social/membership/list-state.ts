@@ -34,8 +34,10 @@ export function doubtedUntil(hold: Hold, lastGap: number, circumstances: Circums
 export function nextState(hold: Hold | undefined, event: ListEvent, circumstances: Circumstances): Hold | undefined {
   const { group, now } = circumstances
   if (event.kind === 'gap') {
-    // A removal that followed the answers may have expired. The 30 days keep running.
-    if (hold) return { reason: hold.reason, since: hold.since, answers: {} }
+    // A removal that followed the answers may have expired. The 30 days keep running, except for a restored owner: the members'
+    // answers may have expired too, and signing the old list again would undo a removal for everyone.
+    if (hold)
+      return { reason: hold.reason, since: hold.since, answers: {}, ...(isOwnRestore(hold, circumstances) && { returned: now }) }
     return group.removers.length > 0 ? { reason: 'away', since: now, answers: {} } : undefined
   }
   if (!hold) return undefined
@@ -52,7 +54,7 @@ export function nextState(hold: Hold | undefined, event: ListEvent, circumstance
 
   // Unread mail may hold a later removal. A restored owner needs its list at once, to answer the members.
   if (event.mailbox === 'unread' && !isRestoredOwner) return hold
-  const deadline = Math.min(hold.since + MAX_HOLD_MS, (hold.likely ?? Infinity) + SECOND_ANSWER_MS)
+  const deadline = Math.min((hold.returned ?? hold.since) + MAX_HOLD_MS, (hold.likely ?? Infinity) + SECOND_ANSWER_MS)
   const isOverdue = event.mailbox === 'read' && now >= deadline
   return isOverdue || judgeList(group, hold.answers, isRestoredOwner) === 'confirmed' ? undefined : hold
 }

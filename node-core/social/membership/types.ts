@@ -38,6 +38,8 @@ export interface Hold {
   readonly answers: Readonly<Partial<Record<Did, ListAnswer>>>
   /** When the answers first made the list likely to be current. */
   readonly likely?: number | undefined
+  /** When a restored owner last came back from a gap. */
+  readonly returned?: number
 }
 /** `unreachable`: no relay answered, so the mailbox may hold anything. */
 export type MailboxState = 'unread' | 'read' | 'unreachable'
