@@ -194,6 +194,13 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
       yield* []
     },
     async take() {},
+    /** Their card can be read even if their mail cannot, so the new copies go to their current prekey. */
+    async supplyUnasked(account, peer) {
+      for (const { id } of await chatsWith(account, peer)) {
+        await withChatLock(account, id, (turn) => repair.resendUnconfirmed(turn, peer))
+        await withChatLock(account, id, advance)
+      }
+    },
   })
 
   return {

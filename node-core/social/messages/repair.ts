@@ -142,6 +142,16 @@ export function createRepair(
         } else if (again < Infinity) schedule(turn.account, turn.chat.id, again)
       }
     },
+    /** Plans to encrypt again the messages that still await a member's receipt, within their daily limit. */
+    async resendUnconfirmed(turn: Turn, who: Did): Promise<void> {
+      const { account, chat } = turn
+      const wanted: StoredMessage[] = []
+      for (const message of await history.since(account, chat, memberOf(chat, who)?.since ?? Infinity, RESEND_SCAN)) {
+        const copy = message.queued && (await delivery.recipients(account, message.queued)).states.get(who)
+        if (copy?.state === 'on-its-way' && (await mayResend(turn, message, who))) wanted.push(message)
+      }
+      for (const message of await withinLimit(account, who, wanted)) turn.defer(message, who)
+    },
     /** Plans to encrypt again what a member asks for and may have, within their daily limit. Later messages are on their way. */
     async resend(turn: Turn, who: Did, { after, have, at }: Resend, before = Infinity): Promise<void> {
       const { account, chat, session } = turn

@@ -141,8 +141,12 @@ export function createReconcile(
   delivery.onUnreadable((account, peer, time) =>
     sending.run(`unreadable ${account} ${peer} ${time}`, async () => {
       const isKnown = (await delivery.repair.contactIds(account)).includes(peer) || (await isPeer(account, peer))
-      if (isKnown || (recovery.isJustRestored(account) && isAllowed(account, peer)))
-        await asking.ask(account, peer, { unreadable: time })
+      if (!isKnown && !(recovery.isJustRestored(account) && isAllowed(account, peer))) return
+      await asking.ask(account, peer, { unreadable: time })
+      afterCollecting(account, `unasked ${peer}`, BATCH_MS, async () => {
+        for (const topic of isAllowed(account, peer) ? await topicsFor(account, peer) : [])
+          await topic.supplyUnasked?.(account, peer)
+      })
     }),
   )
   async function awaitedBy(account: Did): Promise<Person[]> {

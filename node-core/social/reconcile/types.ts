@@ -84,6 +84,8 @@ export interface Topic<Holdings = unknown, Part = unknown> {
   supply(asked: Asked, theirs: Holdings): AsyncIterable<Part>
   /** Verifies and stores a part, which anyone may have sent unasked. An error is reported, and the other parts are still taken. */
   take(answered: Answered, part: Part): Promise<void>
+  /** Mail from `peer` could not be opened, and may have asked for something. Sends what would otherwise wait for their next summary. */
+  supplyUnasked?(account: Did, peer: Did): Promise<void>
 }
 
 /** A file that has not arrived. With `scope`, the members of that circle may have it too. */

@@ -36,7 +36,12 @@ export async function runVisitSchedule(
   seed: number,
 ): Promise<{ crashes: number; rounds: number }> {
   await using world = await startWorld(images, images.length, 'off')
-  const { machines, wait } = world
+  const { machines } = world
+  let waited = 0
+  function wait(milliseconds: number): Promise<void> {
+    waited += milliseconds
+    return world.wait(milliseconds)
+  }
   // The details depend on what the nodes show, so they must not shift the plan, which is then the same for every release.
   const [plan, chance] = [chanceOf(`visits ${seed}`), chanceOf(`details ${seed}`)]
   const { below, pick } = chance
@@ -89,7 +94,7 @@ export async function runVisitSchedule(
     if (action) await actions[action](machine).catch(allowRefusal)
     if (action && machine === owner && owner.node) await anonymousPosts?.write()
     await wait(11_000)
-    trace(`${machine.name} ${action ?? 'reads'}${fault && ` (${fault})`}: ${traffic.join(' ')}`)
+    trace(`Day ${(waited / DAY).toFixed(1)}: ${machine.name} ${action ?? 'reads'}${fault && ` (${fault})`}: ${traffic.join(' ')}`)
     if (!machine.node) return await machine.stop()
     now = machine.node.context.clock.now()
     await posts.observe(machine)
