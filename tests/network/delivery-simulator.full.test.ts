@@ -56,8 +56,8 @@ it(
   async () => {
     using anonymous = await prepareApart({ anonymous: true })
     // Seed 4 finds that leak in release 0.4.0. In 20 and 82, the owner is away when 30 days have passed since the restore.
-    // In 74, the request for a lost chat message is among the mail that the restored owner cannot open.
-    for (const seed of [4, 20, 74, 82, ...Array.from({ length: Math.floor(schedules / 10) }, (_, n) => first + n)])
+    // In 73, a returned roster adds a member. In 74, the owner cannot open the request for a lost chat message.
+    for (const seed of [4, 20, 73, 74, 82, ...Array.from({ length: Math.floor(schedules / 10) }, (_, n) => first + n)])
       await runVisitSchedule(anonymous, seed)
   },
   sized(240_000, 3_600_000),

@@ -117,7 +117,11 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     if (isMember ? !holdOn(deps, account, chat) : membership.holdOn(account, id) !== 'restored') return
     if (signed && revision > (chat?.revision ?? 0))
       await (isMember ? adoptRoster : restoreRoster)(deps, withChatLock, account, id, signed)
-    const own = (await find())?.revision ?? 0
+    const latest = await find()
+    // A restored owner's earlier summaries did not ask the members whom the returned roster adds.
+    for (const who of latest && !isMember ? othersIn(latest, account) : [])
+      if (who !== peer && !(chat && memberOf(chat, who))) reconcile.request(account, who)
+    const own = latest?.revision ?? 0
     const answer = revision > own ? 'newer' : isSure && revision === own ? 'sure' : undefined
     await membership.confirm(account, id, peer, { time, answer })
   }
