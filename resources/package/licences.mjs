@@ -5,6 +5,9 @@ import { join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
 import { shipped } from './lock.mjs'
 
+/** A package's licence, and the notices for the code of others that it contains. */
+const noticeFile = /^(licen[cs]e(-(mit|apache))?|copying|(third[-_]?party[-_]?)?notices?)(\.(md|txt))?$/i
+
 /** Returns the notices as one text. Deterministic for a given lockfile. */
 export function licenceTexts() {
   /** @type {Map<string, string[]>} */
@@ -24,10 +27,11 @@ export function licenceTexts() {
 function licenceOf(path) {
   const folder = join(root, path)
   try {
-    const name = readdirSync(folder)
+    const texts = readdirSync(folder, { withFileTypes: true })
+      .flatMap((file) => (file.isFile() && noticeFile.test(file.name) ? file.name : []))
       .sort()
-      .find((file) => /^(licen[cs]e|copying)(\.(md|txt))?$/i.test(file))
-    return name === undefined ? undefined : readFileSync(join(folder, name), 'utf8').replaceAll('\r\n', '\n')
+      .map((name) => readFileSync(join(folder, name), 'utf8').replaceAll('\r\n', '\n'))
+    return texts.length === 0 ? undefined : texts.join('\n')
   } catch {
     return undefined
   }

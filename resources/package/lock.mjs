@@ -44,12 +44,18 @@ export function lockedPackage(name) {
 /** Pinned Node runtimes, used only when running from the repository. */
 const notShipped = /^node_modules\/node-(bin-)?(linux|darwin|win)-/
 
+/** Development dependencies whose browser files the build copies into the app (`library-urls.ts`). */
+export const copiedLibraries = ['@tailwindcss/browser', 'chart.js', 'd3', 'lucide', 'mermaid', 'recharts']
+
+/** The packages that the app itself names. */
+export const directlyShipped = [...Object.keys(lock.packages['']?.dependencies ?? {}), ...copiedLibraries]
+
 /**
  * Lists all transitive production dependencies, sorted by lockfile path.
  * @param {readonly string[]} [roots] names of direct dependencies; all of them where absent
  * @returns {Locked[]}
  */
-export function shipped(roots = Object.keys(lock.packages['']?.dependencies ?? {})) {
+export function shipped(roots = directlyShipped) {
   /** @type {Map<string, Locked>} */
   const found = new Map()
   const visit = (/** @type {string} */ path) => {

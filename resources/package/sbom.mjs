@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
-import { lockedPackage, shipped } from './lock.mjs'
+import { directlyShipped, lockedPackage, shipped } from './lock.mjs'
 
 /**
  * Returns a reproducible CycloneDX 1.6 document, with no timestamp or serial number.
@@ -37,9 +37,7 @@ export function billOfMaterials({ electron }) {
   }
 }
 
-/** @type {Record<string, string>} */
-const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).dependencies
-const isDirect = (/** @type {string} */ path) => path.slice('node_modules/'.length) in manifest
+const isDirect = (/** @type {string} */ path) => directlyShipped.includes(path.slice('node_modules/'.length))
 
 /** @param {{ name: string, version: string }} one */
 const purl = ({ name, version }) => `pkg:npm/${name.replace('@', '%40')}@${version}`
