@@ -23,6 +23,8 @@ type Site = (typeof sites)[number]
 type Prepared = History & { title: string }
 
 const MAX_NAMED_FILES = 3
+/** A file without a name has its provider's id instead, which tells the user nothing. */
+const PROVIDER_ID = /^(?:lib)?file[-_][a-z\d]{16}|^[\da-f-]{32}/i
 
 const needsFile = ({ prompt }: History): boolean => prompt.length > continuationBudgets.prompt
 
@@ -85,8 +87,10 @@ export function ContinueOnSite({ prepared, prepare }: Props) {
 function MissingFiles({ names }: { names: readonly string[] }) {
   const text = useText()
   if (names.length === 0) return null
-  const named = names.slice(0, MAX_NAMED_FILES).join(', ') + (names.length > MAX_NAMED_FILES ? ', …' : '')
-  return text('agents.continue.missing', { count: names.length, names: named })
+  const count = names.length
+  const named = names.filter((name) => !PROVIDER_ID.test(name)).slice(0, MAX_NAMED_FILES)
+  if (named.length === 0) return text('agents.continue.missing.unnamed', { count })
+  return text('agents.continue.missing', { count, names: named.join(', ') + (count > named.length ? ', …' : '') })
 }
 
 export function Cut({ omitted, budget }: { omitted: number; budget: number }) {

@@ -70,6 +70,23 @@ it('brings in a downloaded export from the notice, and continues one of its chat
   expect(screen.queryByRole('button', { name: 'Codex' })).toBeNull()
 })
 
+it.each([
+  [[], 'Pictures and files that are left out: 1'],
+  [[{ id: 'file-AbCdEfGhIjKlMnOpQrStUv', name: 'lease.pdf' }], 'Files that are left out (2): lease.pdf, …'],
+])('counts a left-out picture that has no name in the Continue dialog, without its id: %j', async (attachments, shown) => {
+  const node = forTest(await socialNode())
+  const picture = { content_type: 'image_asset_pointer', asset_pointer: 'sediment://file_000000001234abcd1234abcd1234abcd' }
+  const content = { content_type: 'multimodal_text', parts: [picture, 'What is this?'] }
+  const message = { id: 'a', author: { role: 'user' }, content, metadata: { attachments } }
+  const mapping = { a: { id: 'a', parent: null, children: [], message } }
+  const path = join(testFolder(), 'conversations.json')
+  writeFileSync(path, JSON.stringify([{ id: 'door', title: 'A door', current_node: 'a', mapping }]))
+  await importFile(node, path)
+  await openApp(node, `/c/${(await node.call('conversations.list', {})).items[0]?.id}`)
+  await press(/^Continue/)
+  await shows(shown, await screen.findByRole('dialog'))
+})
+
 it('asks for the list before the home’s sections and the sources', async () => {
   const asked: string[] = []
   await openApp(await nodeWith('Fix the cart'), '/', {
