@@ -6,6 +6,7 @@ import type { AddressInfo, Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { seededRandom } from '../../../tests/kit/clock.ts'
 import { makeLeaf, makeRoot, type Root } from '../x509/certificates.ts'
+import { streamPeer } from './streams.ts'
 import { httpPeer, httpPeers } from './transport.ts'
 
 const random = seededRandom('peer-http')
@@ -139,4 +140,11 @@ describe('the HTTP peer transport', () => {
     await expect(httpPeer(url).post('/x', '{}', signal)).rejects.toMatchObject({ code: 'unavailable' })
     await expect(httpPeer(url).post('/x', '{}', AbortSignal.abort())).rejects.toMatchObject({ code: 'cancelled' })
   })
+})
+
+it('cancels a request whose stream has not opened yet', async () => {
+  const abort = new AbortController()
+  const asking = streamPeer(() => new Promise(() => {})).post('/', '{}', abort.signal)
+  abort.abort()
+  await expect(asking).rejects.toMatchObject({ code: 'cancelled' })
 })

@@ -78,6 +78,10 @@ export function createRequester(origin: string, authority: Uint8Array | undefine
         headers: { ...headers, ...length },
       })
       asking.on('error', fail)
+      // Node reports an abort only once the agent has a socket or gives up, which can take half a minute over libp2p.
+      const onAbort = (): void => fail(signal.reason)
+      signal.addEventListener('abort', onAbort, { once: true })
+      asking.once('close', () => signal.removeEventListener('abort', onAbort))
       // From another network, a private address drops packets, and the system would keep trying for two minutes.
       asking.on('socket', (socket) => {
         if (socket.connecting) setTimeout(() => socket.connecting && socket.destroy(), CONNECT_MS).unref()
