@@ -7,6 +7,8 @@ export interface FillPeerDeps {
   account: AccountRef
   backfiller: Backfiller
   peer: Pick<SyncPeer, 'fill'>
+  /** Called after each batch that moved something. */
+  onProgress?(): void
 }
 /** Counts of chunks and blob pieces transferred, and whether either node is still missing data. */
 export interface FillReport {
@@ -28,7 +30,7 @@ export async function backfillOnce(parts: FillPeerDeps, signal: AbortSignal): Pr
   return { pulled: pulled.moved, pushed: pushed.moved, lacking: { here: pulled.left, there: pushed.left } }
 }
 
-async function pull({ account, backfiller, peer }: FillPeerDeps, signal: AbortSignal) {
+async function pull({ account, backfiller, peer, onProgress }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   for (let after: FillCursor | null = null; ; ) {
@@ -38,14 +40,17 @@ async function pull({ account, backfiller, peer }: FillPeerDeps, signal: AbortSi
     const taken = isEmpty(given) ? 0 : await backfiller.take(account, given)
     moved += taken
     // Completed items leave the list, so read the same page again.
-    if (taken > 0) continue
+    if (taken > 0) {
+      onProgress?.()
+      continue
+    }
     left ||= !isEmpty(wanted)
     if (next === null) return { moved, left }
     after = next
   }
 }
 
-async function push({ account, backfiller, peer }: FillPeerDeps, signal: AbortSignal) {
+async function push({ account, backfiller, peer, onProgress }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   let given: FillPayload = nothing
@@ -59,6 +64,7 @@ async function push({ account, backfiller, peer }: FillPeerDeps, signal: AbortSi
     if (!isEmpty(given) && serialized !== before) {
       moved += given.parts.length + given.blobs.length
       before = serialized
+      onProgress?.()
       continue
     }
     given = nothing

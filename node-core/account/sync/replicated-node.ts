@@ -29,7 +29,7 @@ export interface ReplicatedNode {
   /** When both nodes last had the same events, and when they also lacked none of their content. */
   lastEqual: number | null
   lastSynced: number | null
-  /** A transfer of content has ended since the last sync began, so the peer's count is out of date. */
+  /** Content was transferred since the last sync began, so the peer's count is out of date. */
   isRecountDue: boolean
   trouble: OtherNode['trouble']
 }

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { backfillerOf, clocksOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { FILL_LIMITS } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/tail.ts'
 import { createWorkPolicy } from '../../operations/admin/work-policy.ts'
@@ -24,11 +25,12 @@ async function follow() {
   const workPolicy = createWorkPolicy()
   const asked: string[] = []
   const errors: unknown[] = []
-  const reach = { there: true }
+  const reach = { there: true, async before(_path: string): Promise<void> {} }
   const transport = transportOf(first)
   const live: LivePeerTransport = {
     async ask(path, ...rest) {
       asked.push(path)
+      await reach.before(path)
       if (!reach.there) throw new VivimError('unavailable')
       return await transport.ask(path, ...rest)
     },
@@ -74,7 +76,7 @@ const conversation = (key: string, blobs: string[] = []) => ({
         kind: 'image' as const,
         name: 'x.png',
         mime: 'image/png',
-        pointer: 'x',
+        pointer: blob,
         blob,
       })),
     },
@@ -165,4 +167,28 @@ it('counts what the other node lacks, and is synced only once that node says it 
 
   workPolicy.set({ level: 'normal', sync: true })
   await expect.poll(of).toMatchObject({ lacking: { here: 0, there: 0 }, lastSynced: second.clock.now() })
+})
+
+it('updates the other node’s count while a transfer is running', async () => {
+  const { workPolicy, reach, of, sync } = await follow()
+  workPolicy.set({ level: 'saving', sync: true })
+  const put = async (at: number) => (await second.blobs.put(second.account.did, Readable.from([Buffer.from(`picture ${at}`)]))).id
+  const count = 3 * FILL_LIMITS.blobs
+  await second.import([conversation('with pictures', await Promise.all(Array.from({ length: count }, (_, at) => put(at))))])
+  expect((await sync()).lacking).toEqual({ here: 0, there: count })
+
+  // The first request only asks what is missing, and the second brings a batch. The third waits.
+  const held = Promise.withResolvers<void>()
+  let requests = 0
+  reach.before = async (path) => {
+    if (!path.endsWith('/fill')) return
+    if (++requests === 2) second.clock.advance(5000)
+    if (requests === 3) await held.promise
+  }
+  workPolicy.set({ level: 'normal', sync: true })
+  await expect
+    .poll(of)
+    .toMatchObject({ lacking: { there: count - FILL_LIMITS.blobs } })
+    .finally(held.resolve)
+  await expect.poll(of).toMatchObject({ lacking: { there: 0 } })
 })

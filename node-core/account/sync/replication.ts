@@ -64,6 +64,8 @@ const unknownDeviceMessage =
   'The other node does not recognize this device. To pair again, run “vivim pair” there, then “vivim device add-node” here.'
 /** How long to wait for peers to respond, in milliseconds. */
 const PEER_WAIT_MS = 5000
+/** Only a sync tells each node what the other lacks, so one runs this often during a transfer of content. */
+const RECOUNT_MS = 2000
 export type Replication = ReturnType<typeof createReplication>
 
 export function createReplication(parts: ReplicationDeps) {
@@ -133,6 +135,19 @@ export function createReplication(parts: ReplicationDeps) {
       },
     }
     const transport = peer.transport(peerTokens(peer, who, clock, stop.signal))
+    function recount(): void {
+      one.isRecountDue = true
+      one.nudge.abort()
+    }
+    function fill(signal: AbortSignal): Promise<FillReport> {
+      let countedAt = clock.now()
+      function onProgress(): void {
+        if (clock.now() - countedAt < RECOUNT_MS) return
+        countedAt = clock.now()
+        recount()
+      }
+      return backfillOnce({ account, backfiller, peer: syncPeer(transport), onProgress }, signal)
+    }
     const outbound = {
       ...own,
       transport,
@@ -143,8 +158,7 @@ export function createReplication(parts: ReplicationDeps) {
       peer: syncPeer(transport),
       filling: {
         count: () => backfiller.count(account.id),
-        once: (signal: AbortSignal) =>
-          whileAllowed(workPolicy, signal, (ends) => backfillOnce({ account, backfiller, peer: syncPeer(transport) }, ends)),
+        once: (signal: AbortSignal) => whileAllowed(workPolicy, signal, fill),
       },
     }
     const pacing = {
@@ -162,9 +176,7 @@ export function createReplication(parts: ReplicationDeps) {
         notifyWaiters(one)
       },
       onFilled({ pulled, pushed }: FillReport) {
-        if (pulled + pushed === 0) return
-        one.isRecountDue = true
-        one.nudge.abort()
+        if (pulled + pushed > 0) recount()
       },
       onLive(live: boolean) {
         one.live = live
