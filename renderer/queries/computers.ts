@@ -7,6 +7,13 @@ export type OtherComputer = Output<(typeof computers)['computers.list']>['items'
 /** The account's other computers that share its mailboxes. */
 export const useOtherComputers = (): readonly OtherComputer[] => useRead(computers['computers.list'], {}).data?.items ?? []
 
+/** What this computer and `device` lack together: null while that is not known, and undefined unless it is another computer. */
+export const useMissingOn = (device: string): number | null | undefined =>
+  useRead(computers['computers.list'], {}).data?.copies?.find(({ id }) => id === device)?.missing
+
+/** Keeps those counts current. They change without a notice from the node. */
+export const useWatchComputers = (): void => void useRead(computers['computers.list'], {}, { watch: true })
+
 /** The name of the computer that sends for the account, if that is another one and it is not known to be running. */
 export function useAwaitedComputer(enabled = true): string | undefined {
   const { data } = useRead(computers['computers.home'], {}, { enabled })

@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query'
 import { devices } from '../../node-core/contract/api/devices.ts'
 import { type Pairing, pairings } from '../../node-core/contract/api/pairings.ts'
-import { type HomeServer, servers } from '../../node-core/contract/api/servers.ts'
+import { type HomeServer, type JoiningServer, servers } from '../../node-core/contract/api/servers.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
@@ -27,6 +27,8 @@ export const useRenameDevice = () => useWrite(devices['devices.rename'], { onSet
 
 export const useHomeServers = (watch = false): readonly HomeServer[] => useItems(servers['servers.list'], { watch }).data ?? []
 
+export const useJoiningServers = (): readonly JoiningServer[] => useRead(servers['servers.list'], {}).data?.joining ?? []
+
 /** `via` names a home server that pairs instead of this node. */
 export const usePairings = (enabled = true, via?: Did) =>
   useRead(pairings['pairings.list'], via ? { via } : {}, { enabled, watch: true })
@@ -34,7 +36,7 @@ export const usePairings = (enabled = true, via?: Did) =>
 export function useChangePairing(via: Did | undefined) {
   const { call } = useClient()
   const onSettled = useReload('pairings')
-  const reloadDevices = useReload('devices')
+  const reloadDevices = useReload('devices', 'servers')
   const create = useWrite(pairings['pairings.create'], { onSettled })
   const confirm = useMutation({
     mutationFn: async (asked: { pairing: Pairing; full: boolean; backupKey?: string | undefined }) => {

@@ -41,7 +41,7 @@ it('says that a computer which dials this one has the whole library', async (tes
   await laptop.call('library.capture', { text: 'Written on the laptop' })
   await soon(async () => (await laptop.call('computers.list', {})).items).toMatchObject([{ lacks: 0, upToDate: true }])
   await openApp(laptop, '/settings/devices')
-  await screen.findByText('It also has your whole library.')
+  await screen.findByText('Synced: both computers have everything')
 })
 
 it('says that a sixth account gets no mailbox before it is added', async () => {

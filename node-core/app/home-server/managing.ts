@@ -10,7 +10,7 @@ import { did } from '../../contract/api/fields.ts'
 import type { Api } from '../../contract/api/index.ts'
 import { missingOn } from '../../contract/api/nodes.ts'
 import { pairings } from '../../contract/api/pairings.ts'
-import { personCode, type serverPairingMethods, servers } from '../../contract/api/servers.ts'
+import { type JoiningServer, personCode, type serverPairingMethods, servers } from '../../contract/api/servers.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { UPDATE_SERVER } from '../../contract/home-server.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -25,6 +25,8 @@ import { type ReportedServer, readServers } from './reports.ts'
 /** Replaced by the bundler. */
 declare const VIVIM_IMAGE: string | undefined
 const builtImage = typeof VIVIM_IMAGE === 'string' ? VIVIM_IMAGE : ''
+
+const MAX_SERVERS = 30
 
 const needsUpdate = (): VivimError => new VivimError('conflict', UPDATE_SERVER)
 const newKey = z.object({ device: did, encryption: z.string() })
@@ -57,15 +59,15 @@ export function createManaging(
     source: 'none',
     subject: 'none',
     time: () => clock.now(),
-    limits: () => ({ items: 30, bytes: Infinity }),
+    limits: () => ({ items: MAX_SERVERS, bytes: Infinity }),
   })
-  /** By the device of a restored server: the servers that it replaces. */
-  const replaced = createCache<Did[]>(context, {
-    name: 'servers.replaced',
+  /** By device: the servers that were approved here, until their first report arrives. */
+  const joining = createCache<JoiningServer>(context, {
+    name: 'servers.joining',
     source: 'none',
     subject: 'none',
     time: () => clock.now(),
-    limits: () => ({ items: 30, bytes: Infinity }),
+    limits: () => ({ items: MAX_SERVERS, bytes: Infinity }),
   })
   const isCluster = config.databaseUrl !== undefined
   const serversOf = async (asked: Did) => (asked === account && !isCluster ? await readServers(context, account) : [])
@@ -92,11 +94,12 @@ export function createManaging(
   async function revokeReplaced(): Promise<void> {
     const all = await serversOf(account)
     for (const server of all) {
-      const former = (await replaced.get(account, server.device.did)) ?? []
+      const joined = await joining.get(account, server.device.did)
+      if (!joined) continue
       // The key is gone rather than stolen, so the chats in Delta Chat stay.
-      for (const device of former.filter((one) => all.some((other) => other.device.did === one)))
+      for (const device of joined.replaces.filter((one) => all.some((other) => other.device.did === one)))
         await call('delta-chat.revoke-device', { device }).catch(ignoreErrors('keys-missing'))
-      if (former.length > 0) await replaced.delete(account, server.device.did)
+      await joining.delete(account, joined.id)
     }
   }
 
@@ -137,14 +140,10 @@ export function createManaging(
     const { items } = decoded(await local['pairings.list']({}, caller))
     const { restore, homeServer, device } = items.find(({ pairing }) => pairing === input.pairing) ?? {}
     const confirmed = await local['pairings.confirm'](input, caller)
-    if (restore && device) {
-      const all = await serversOf(caller.account)
+    if (homeServer && device && caller.account === account) {
+      const all = restore ? await serversOf(account) : []
       const former = all.filter(({ address }) => all.length === 1 || address === homeServer).map((one) => one.device.did)
-      await replaced.put(
-        account,
-        device.did,
-        former.filter((one) => one !== device.did),
-      )
+      await joining.put(account, device.did, { id: device.did, replaces: former.filter((one) => one !== device.did) })
     }
     return confirmed
   }
@@ -205,7 +204,12 @@ export function createManaging(
             web: server.web ?? null,
           }
         })
-        return { items: await Promise.all(items), next: null, image: builtImage ? `${builtImage}:${config.version}` : null }
+        return {
+          items: await Promise.all(items),
+          next: null,
+          image: builtImage ? `${builtImage}:${config.version}` : null,
+          joining: asked === account ? (await joining.list(account, { limit: MAX_SERVERS })).items : [],
+        }
       },
       async 'devices.list'(input, caller) {
         const { items } = decoded(await local['devices.list'](input, caller))

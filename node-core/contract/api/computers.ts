@@ -40,6 +40,15 @@ export const computers = defineMethods({
         }),
       ),
       next: z.null(),
+      copies: z
+        .array(
+          z.object({
+            id: computer.shape.id,
+            missing: count.nullable().describe('The library parts and files that either side lacks. 0: synced. Null: not known.'),
+          }),
+        )
+        .optional()
+        .describe('One for each other computer of the account, also those without mail.'),
       incomplete: z.literal(true).optional().describe('Conversations of another computer may be missing here.'),
     }),
     errors: [],

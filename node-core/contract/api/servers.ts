@@ -46,6 +46,9 @@ const homeServer = z.object({
 })
 export type HomeServer = z.output<typeof homeServer>
 
+const joiningServer = z.object({ id: did, replaces: z.array(did).describe('For a restore: the lost servers, to be revoked.') })
+export type JoiningServer = z.output<typeof joiningServer>
+
 export const serverPairingMethods = ['pairings.create', 'pairings.list', 'pairings.confirm', 'pairings.cancel'] as const
 
 export const servers = defineMethods({
@@ -62,6 +65,7 @@ export const servers = defineMethods({
       items: z.array(homeServer),
       next: z.null(),
       image: z.string().nullable().describe('The published container image of this build, if it has one.'),
+      joining: z.array(joiningServer).optional().describe('Servers that were approved here, and are not set up yet.'),
     }),
     errors: [],
   },

@@ -1,5 +1,6 @@
 /** Handlers for `contract/api/computers.ts`. */
 
+import type { Connection } from '../../account/sync/index.ts'
 import { type computers, MAX_SENT_CONVERSATION_BYTES } from '../../contract/api/computers.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
@@ -8,6 +9,7 @@ import { scoped } from '../../library/conversations/index.ts'
 import { sentConversations } from './content.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Home } from './home.ts'
+import { lackingThere, missingOnEither } from './missing.ts'
 import { protectionOf } from './protection.ts'
 import type { Sending } from './sending.ts'
 import { MAX_WANTED } from './update.ts'
@@ -23,11 +25,30 @@ interface HandlerDeps extends ExchangeDeps {
 
 export function computerHandlers(
   { records, blobs, accountOf, clock }: ComputersContext,
-  { delivery, library, scopes, pairs, preference, home, sending, sendNow, isIncomplete }: HandlerDeps,
+  deps: HandlerDeps,
 ): Handlers<typeof computers> {
+  const { delivery, library, scopes, pairs, preference, home, sending, sendNow, isIncomplete } = deps
+
+  /** Mail can be days old, so its count is used only if no connection has given one. */
+  async function countsFrom(account: Did, device: Did): Promise<Connection['counts']> {
+    const { counts } = deps.connectionTo(account, device)
+    const computer = (await delivery.otherComputers(account)).find((one) => one.device === device)
+    const mailed = computer && (await pairs.get(account, computer)).state.heard?.count
+    return counts.length === 0 && mailed ? [mailed] : counts
+  }
+
   return {
     async 'computers.list'(_, call) {
       const { account } = call
+      const others = await delivery.otherNodes(account)
+      const own = others.length > 0 ? await deps.log.clock(account) : {}
+      const lackingHere = others.length > 0 ? await deps.lacking(accountOf(account).id) : 0
+      const copies = await Promise.all(
+        others.map(async ({ device }) => ({
+          id: device,
+          missing: missingOnEither(await countsFrom(account, device), own, lackingHere),
+        })),
+      )
       const items = (await delivery.otherComputers(account)).map(async (computer) => {
         const pair = await pairs.get(account, computer)
         const sent = (await records(account).all(sentConversations, computer.device)).map(({ value }) => value.conversation)
@@ -37,12 +58,17 @@ export function computerHandlers(
           instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
-          lacks: await sending.lacks(pair),
+          lacks: lackingThere(await countsFrom(account, computer.device), own),
           ...((await protectionOf(delivery, pair, clock.now())) === 'lasting' && { lastingKey: true as const }),
           sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }
       })
-      return { items: await Promise.all(items), next: null, ...((await isIncomplete(account)) && { incomplete: true as const }) }
+      return {
+        items: await Promise.all(items),
+        next: null,
+        ...(copies.length > 0 && { copies }),
+        ...((await isIncomplete(account)) && { incomplete: true as const }),
+      }
     },
     async 'computers.home'(_, { account }) {
       if (await home.ask(account)) sendNow(account)

@@ -26,8 +26,6 @@ export interface Sending {
   send(pair: Pair, isStopping: boolean): Promise<number>
   signal(pair: Pair, signal: Uint8Array): Promise<void>
   isUpToDate(pair: Pair): Promise<boolean>
-  /** How many chunks and files the other computer says that it lacks. Null if it has not said, or has not seen all events. */
-  lacks(pair: Pair): Promise<number | null>
 }
 
 const sizeOf = ({ events, rows }: Page): number =>
@@ -176,14 +174,6 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       // One mail at a time, so that a large file delays no change.
       const hasMore = content.canSend(pair) && (await pairs.change(pair, () => sendContent(pair)))
       return hasMore ? 0 : Math.min(repeatAt(pair), pair.state.replyAt ?? Infinity)
-    },
-    async lacks({ account, computer, state: { heard } }) {
-      const own = { events: await log.clock(account), rows: 0 }
-      const { counts } = deps.connectionTo(account, computer.device)
-      const said = counts.length > 0 || !heard?.count ? counts : [heard.count]
-      if (said.some(({ clock, lacks }) => lacks === 0 && covers({ events: clock, rows: 0 }, own))) return 0
-      const lacking = said.flatMap(({ lacks }) => lacks || [])
-      return lacking.length > 0 ? Math.min(...lacking) : null
     },
     signal: (pair, signal) =>
       pairs.change(pair, async () => {

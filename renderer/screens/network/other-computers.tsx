@@ -10,14 +10,9 @@ import { usePendingValue } from '../../queries/pending-value.ts'
 
 export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
   const text = useText()
-  return items.map(({ id, name, upToDate, lacks, lastHeard }) => (
+  return items.map(({ id, name, upToDate, lastHeard }) => (
     <div key={id}>
       <p>{text(upToDate ? 'repair.computer.confirmed' : 'repair.computer.unconfirmed', { name })}</p>
-      {lacks ? (
-        <p>{text('repair.computer.lacks', { count: lacks })}</p>
-      ) : (
-        upToDate && lacks === 0 && <p>{text('repair.computer.whole')}</p>
-      )}
       <LastHeard time={lastHeard} />
     </div>
   ))

@@ -20,11 +20,13 @@ import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
 import { useRead } from '../../../queries/api.ts'
+import { useWatchComputers } from '../../../queries/computers.ts'
 import {
   type Device,
   useAuthorizeDevice,
   useDevices,
   useHomeServers,
+  useJoiningServers,
   usePairings,
   useRenameDevice,
 } from '../../../queries/devices.ts'
@@ -34,6 +36,7 @@ import { OfflineSection } from '../data/offline.tsx'
 import { ComputerSection } from '../desktop/computer.tsx'
 import { AskServerAddress } from './add-server.tsx'
 import { CannotPair } from './cannot-pair.tsx'
+import { CopyState } from './copy-state.tsx'
 import { DeltaChatPhones, PairDeltaChat } from './delta-chat-phones.tsx'
 import { ReviewChanges, WaitingChanges } from './device-changes.tsx'
 import { LanAccess } from './lan-access.tsx'
@@ -57,6 +60,7 @@ export function DevicesSection() {
   const { data, error, refetch } = useDevices(true)
   // Keeps the times in the servers' entries current.
   useHomeServers(true)
+  useWatchComputers()
   const may = useCapability('admin')
   const [asked, ask] = useState<ServerQuestion>()
   const cannotPair = data?.some(({ current, capabilities }) => current && !capabilities.includes('grant'))
@@ -187,14 +191,20 @@ export function DeviceEntry(props: {
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
   const servers = useHomeServers()
   const server = servers.find(({ id }) => id === did)
+  const joining = useJoiningServers()
+  const isJoining = !server && state !== 'revoked' && joining.some(({ id }) => id === did)
+  const isReplaced = server !== undefined && joining.some(({ replaces }) => replaces.includes(did))
+  const hasState = state !== 'active' && !(state === 'invited' && hasFinishedPairing(device))
   // Every node without the desktop app has the kind `server`, also on a laptop.
-  const shownKind = server ? 'server' : kind === 'server' ? 'desktop' : kind
+  const shownKind = server || isJoining ? 'server' : kind === 'server' ? 'desktop' : kind
   const close = () => setAsking(undefined)
   return (
     <Entry
       name={name}
       own={own && text('devices.own')}
-      state={state !== 'active' && !(state === 'invited' && hasFinishedPairing(device)) && text(`devices.state.${state}`)}
+      state={
+        isJoining ? text('server.joining') : isReplaced ? text('server.replaced') : hasState && text(`devices.state.${state}`)
+      }
       actions={
         may &&
         (state !== 'revoked' || device.needsAuthorization) && (
@@ -222,6 +232,7 @@ export function DeviceEntry(props: {
         )
       }
     >
+      {!isReplaced && <CopyState device={did} server={server} />}
       <EntryFact>
         {text(`devices.kind.${shownKind}`)}
         {capabilities.includes('grant') && ` · ${text('devices.full')}`}

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { nodes } from '../../../../node-core/contract/api/nodes.ts'
 import { type HomeServer, servers } from '../../../../node-core/contract/api/servers.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -8,7 +9,8 @@ import { Notice } from '../../../components/notice.tsx'
 import { useToast } from '../../../components/overlays/toasts.tsx'
 import { Actions, EntryFact } from '../../../components/parts.tsx'
 import { ProblemList } from '../../../components/problem-list.tsx'
-import { useCaughtUp, useWrite } from '../../../queries/api.ts'
+import { useCaughtUp, useItems, useWrite } from '../../../queries/api.ts'
+import { useJoiningServers } from '../../../queries/devices.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import { AddPerson } from './add-person.tsx'
 import { ServerError } from './server-error.tsx'
@@ -33,6 +35,9 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
     onSettled: useCaughtUp(),
   })
   const { id, name, address, version, here, missing, lastSynced, lastBackup, problems, needsAuthorization, web } = server
+  const node = useItems(nodes['nodes.list']).data?.find(({ instance }) => instance === server.instance)
+  // A server that this computer has not tried yet has no count either, but does not look lost.
+  const isUntried = useJoiningServers().some((one) => one.id === id) || node?.state === 'starting'
   const names = usePeopleOn(server)
   const [locked, notBackedUp] = [usePeopleOn(server, 'locked'), usePeopleOn(server, 'notBackedUp')]
   const [isAdding, setAdding] = useState(false)
@@ -43,9 +48,6 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
       <EntryFact>
         <bdi dir="ltr">{address}</bdi> · {text('server.version', { version })}
       </EntryFact>
-      {missing !== null && (
-        <EntryFact>{missing > 0 ? text('server.copying', { count: missing }) : text('server.whole')}</EntryFact>
-      )}
       <EntryFact>
         {!here && (
           <>
@@ -78,7 +80,7 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
               </Button>
             </>
           )}
-          {restore && missing === null && <Button onClick={restore}>{text('server.restore')}</Button>}
+          {restore && missing === null && !isUntried && <Button onClick={restore}>{text('server.restore')}</Button>}
         </Actions>
       )}
       {backUp.error && <ServerError error={backUp.error} />}
