@@ -29,7 +29,7 @@ const PROVIDER_ID = /^(?:lib)?file[-_][a-z\d]{16}|^[\da-f-]{32}/i
 const needsFile = ({ prompt }: History): boolean => prompt.length > continuationBudgets.prompt
 
 interface Props {
-  /** Undefined until `prepare` has been called, if preparing has an effect that the user must choose. */
+  /** If preparing has a side effect, this is undefined until the user's click has called `prepare`. */
   prepared: Prepared | undefined
   /** Gives undefined after an error that the caller shows. */
   prepare?(): Promise<Prepared | undefined>

@@ -26,7 +26,7 @@ export interface ReplicatedNode {
   /** Callbacks waiting for the next sync result. */
   asked: (() => void)[]
   live: boolean
-  /** When both nodes last had the same events, and when they also lacked none of their content. */
+  /** When both nodes last had the same events. `lastSynced` is when they also both had all content. */
   lastEqual: number | null
   lastSynced: number | null
   /** Content was transferred since the last sync began, so the peer's count is out of date. */

@@ -80,7 +80,7 @@ export function createManaging(
     for (const server of await serversOf(account)) {
       const [key, value] = [`${instance.did} ${server.device.did}`, `${server.address} ${server.authority}`]
       if (server.address === config.homeServer) {
-        // A restored server finds the report of the lost one, with its own address.
+        // A restored server must not sync with itself. The lost server's report has the same address.
         const node = await nodeOf(server)
         if (node) await following.remove(accountOf(account).id, node.id)
       } else if (server.instance !== instance.did && (await added.get(account, key)) !== value) {
@@ -90,7 +90,10 @@ export function createManaging(
     }
   }
 
-  /** A revocation voids the events that have not arrived here, so it waits for the restored server's report, which follows them. */
+  /**
+   * Revokes the servers that a restored server replaces. A revocation voids their events that have not arrived here, so this
+   * waits for the restored server's report, which arrives after those events.
+   */
   async function revokeReplaced(): Promise<void> {
     const all = await serversOf(account)
     for (const server of all) {
@@ -239,7 +242,7 @@ export function createManaging(
         const server = await find(caller.account, device)
         await syncWith(server)
         const answer = await ask(server, 'back-up', '').catch((error: unknown) => {
-          // Up to 0.8.0 a server does not know this action, and its report does not say so.
+          // Servers up to 0.8.0 refuse this action as a bad request. Their reports do not list what they support.
           throw isVivimError(error, 'bad-request') && server.version !== config.version ? needsUpdate() : error
         })
         await syncWith(server)

@@ -49,7 +49,10 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
     return clocks.reduce<Progress>((known, events) => furthest(known, { events, rows: 0 }), state.confirmed)
   }
 
-  /** Says how far this computer is, without its changes. The card is for a recipient that lacks this computer's grant. */
+  /**
+   * An update with this computer's progress but no changes. It includes the card, in case the recipient lacks this computer's
+   * grant.
+   */
   const withoutChanges = async ({ account }: Pair, own: Progress, summary: Summary): Promise<Outgoing> => ({
     base: NOTHING,
     end: own,
@@ -92,7 +95,7 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       if (!covers(state.confirmed, own)) state.waiting ??= { since: clock.now(), time: clock.now(), attempts: 1 }
     }
     const protection = await protectionFor(pair)
-    // The changes then count as lost in the mail, and are sent once the computer has answered.
+    // Without a key, only a summary is sent. The changes count as lost in the mail, and are sent once the computer has answered.
     if (protection === 'none')
       return await upload(pair, protection, await withoutChanges(pair, own, summary)).then(() => noteSent(own))
     for (let page = await firstPage(pair, own); ; page = await pageAfter(pair, state.sent)) {

@@ -137,7 +137,10 @@ export function createReconcile(
   delivery.onParkingRoom((account, peer) =>
     afterCollecting(account, `room ${peer}`, BATCH_MS, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
   )
-  /** Strangers must not grow the log, so they get only a receipt. A restored node has forgotten some contacts, and asks anyone. */
+  /**
+   * Asks a known sender to repeat an unreadable envelope. Strangers get only a receipt, so that they cannot grow the log. A node
+   * that was just restored asks anyone, because it may have lost contacts.
+   */
   delivery.onUnreadable((account, peer, time) =>
     sending.run(`unreadable ${account} ${peer} ${time}`, async () => {
       const isKnown = (await delivery.repair.contactIds(account)).includes(peer) || (await isPeer(account, peer))
