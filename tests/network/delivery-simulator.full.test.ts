@@ -55,9 +55,10 @@ it(
   'sends a removed member no anonymous post after the owner restores a backup from before the removal',
   async () => {
     using anonymous = await prepareApart({ anonymous: true })
-    // Seed 4 finds that leak in release 0.4.0. In 20 and 82, the owner is away when 30 days have passed since the restore.
+    // Seed 4 finds that leak in release 0.4.0. In 20, the owner is away when 30 days have passed since the restore.
+    // In 25, a member reads several commits at once while a message waits for keys.
     // In 73, a returned roster adds a member. In 74, the owner cannot open the request for a lost chat message.
-    for (const seed of [4, 20, 73, 74, 82, ...Array.from({ length: Math.floor(schedules / 10) }, (_, n) => first + n)])
+    for (const seed of [4, 20, 25, 73, 74, ...Array.from({ length: Math.floor(schedules / 10) }, (_, n) => first + n)])
       await runVisitSchedule(anonymous, seed)
   },
   sized(240_000, 3_600_000),

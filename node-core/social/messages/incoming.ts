@@ -211,7 +211,9 @@ export function receiveMessages(
       await rememberNames(people, account, body.names?.filter(({ id }) => memberOf(turn.chat, id)) ?? [])
       if (turn.chat.owner === from) await takeKeys(turn, body)
       if ((body.welcome || body.commit) && wire.compare(body.at, positionOf(turn)) > 0) await passed.pass(turn, message)
-      await advance(turn)
+      // More commits may follow in the same mail. A member who rejoins with one of them cannot read what is encrypted before it.
+      if (body.commit) schedule(account, turn.chat.id, 0)
+      else await advance(turn)
     }
     const create = chatFor(message)
     // An owner's handover may have overtaken their invitation.
