@@ -211,3 +211,11 @@ it('gives the same result in any order for the rules that ignore the time', () =
     { seed: testSeed },
   )
 })
+
+it('takes the last writer’s value if two have the same rank', () => {
+  expect(highest((text: string) => text.length)('older', 'newer')).toBe('newer')
+})
+
+it('leaves out a field that one version removed', () => {
+  expect(byField().combine({ bio: 'old' }, {}, { account: undefined, changedBy: () => 'newer' })).toStrictEqual({})
+})

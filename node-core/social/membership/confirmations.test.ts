@@ -26,3 +26,13 @@ it.each([
 ] as const)('judges a restored owner’s list after the answers %j as %s', (answers: object, result) => {
   expect(judgeList({ owner, others: [admin, ...members], removers: [admin] }, { ...answers }, true)).toBe(result)
 })
+
+it.each([
+  [0, 0, 'confirmed'],
+  [2, 4, 'unknown'],
+  [3, 7, 'confirmed'],
+])('judges a restored owner’s list that %i of %i members confirm as %s', (agreeing, all, result) => {
+  const others = Array.from({ length: all }, (_, n) => `member ${n}` as Did)
+  const answers = Object.fromEntries(others.slice(0, agreeing).map((who) => [who, 'sure' as const]))
+  expect(judgeList({ owner, others, removers: [] }, answers, true)).toBe(result)
+})

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type ListEvent, nextState } from './list-state.ts'
+import { doubtedUntil, type ListEvent, nextState } from './list-state.ts'
 import type { Hold } from './types.ts'
 
 const [me, owner, a, b, former] = ['me', 'owner', 'a', 'b', 'former'] as [Did, Did, Did, Did, Did]
@@ -24,6 +24,7 @@ it.each<[string, Step[], string]>([
   ['the owner’s answer', [gap(22), sure(23, owner), read(23)], 'current'],
   ['an answer that was written during the next gap', [gap(22), gap(44), sure(44, owner, 39), read(44)], 'current'],
   ['an answer that was written before the hold began', [gap(22), sure(22, owner, 5), read(22)], 'current'],
+  ['an answer that is as old as the retention', [gap(22), sure(22, owner, 2), read(22)], 'current'],
   ['a replayed answer that is older than the retention', [gap(22), sure(22, owner, 1), read(22)], 'away'],
   ['an answer that a gap follows', [gap(22), sure(23, owner), gap(44), read(44)], 'away'],
   ['a former member’s answer', [gap(22), sure(22, former), read(25)], 'away'],
@@ -40,6 +41,7 @@ it('keeps a list that nobody else can change current through a gap', () => expec
 
 it.each<[string, Step[], string]>([
   ['answers from before the restore', [sure(11, a, 9), sure(11, b, 9), read(11)], 'restored'],
+  ['answers that waited in the mailbox', [sure(13, a, 11), sure(13, b, 11)], 'current'],
   ['one of two answers', [sure(11, a), read(14)], 'restored'],
   ['all answers, with mail still unread', [sure(11, a), sure(11, b)], 'current'],
   ['two answers with a gap between them', [sure(11, a), gap(32), sure(32, b), read(32)], 'restored'],
@@ -49,3 +51,15 @@ it.each<[string, Step[], string]>([
 ])('judges a restored owner’s list after %s', (_, steps, state) =>
   expect(stateAfter(steps, own, { reason: 'restored', since: 10 * DAY, answers: {} })).toBe(state),
 )
+
+it.each<[string, Hold['reason'], typeof theirs, Hold['answers'], number, number | undefined]>([
+  ['a member who got no answer', 'away', theirs, {}, 0, 40],
+  ['a member who got no answer after a later gap', 'away', theirs, {}, 25, 55],
+  ['a member who got an answer', 'away', theirs, { [a]: 'sure' }, 0, undefined],
+  ['a restored member', 'restored', theirs, {}, 0, 40],
+  ['an owner who was away', 'away', { ...own, removers: [a] }, {}, 0, 40],
+  ['a restored owner', 'restored', { ...own, removers: [a] }, {}, 0, undefined],
+])('says until which day the list of %s stays in doubt', (_, reason, group, answers, lastGap, day) => {
+  const until = doubtedUntil({ reason, since: 10 * DAY, answers }, lastGap * DAY, { account: me, group, now: 26 * DAY })
+  expect(until).toBe(day && day * DAY)
+})

@@ -8,8 +8,9 @@ import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keyc
 import { openMemoryStorage } from '../../../node-core/adapters/storage-memory/storage.ts'
 import { migrations } from '../../../node-core/app/migrations.ts'
 import { readWholeBlob } from '../../../node-core/app/storage/files.ts'
-import { createWriter } from '../../../node-core/app/workers/writer-core.ts'
+import { createWriter, type WriterDeps } from '../../../node-core/app/workers/writer-core.ts'
 import type { OpenAccount } from '../../../node-core/base/accounts.ts'
+import type { CommitListener } from '../../../node-core/base/feature.ts'
 import { createRecords } from '../../../node-core/base/records/records.ts'
 import type { Writer } from '../../../node-core/base/writer.ts'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
@@ -78,10 +79,10 @@ export async function testStore({ replicaOf, ...given }: TestStoreOptions = {}) 
   const blobs: Blobs = typeof options.blobs === 'function' ? await options.blobs(accountOf) : (options.blobs ?? new MemoryBlobs())
   const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   let commits = 0
-  const listeners: (() => void)[] = []
-  const onCommit = (): void => {
+  const listeners: CommitListener[] = []
+  const onCommit: WriterDeps['onCommit'] = (id, contentOnly = false, records) => {
     commits++
-    for (const listener of listeners) listener()
+    for (const listener of listeners) listener(id, contentOnly, records)
   }
   const writer = createWriter({ storage, clock, random, readBlob, onCommit })
   const accountDeps: AccountDeps = { reader, writer, keychain, clock, random, device: { name: 'test', kind: 'server' } }
@@ -181,7 +182,7 @@ export async function testStore({ replicaOf, ...given }: TestStoreOptions = {}) 
     intake: (importId: Uint8Array = random(16)) => createIntake(intakeParts(importId)),
     accountOf,
     commits: () => commits,
-    onCommit: (listener: () => void): void => void listeners.push(listener),
+    onCommit: (listener: CommitListener): void => void listeners.push(listener),
     /** Calls a method of the contract as the account's owner. */
     async call<Name extends keyof Methods & string>(
       name: Name,
