@@ -53,8 +53,9 @@ export const closedPosts = async (scope: Scope): Promise<ReadonlySet<string>> =>
 /** Error: `not-found` if one of these posts is closed. */
 export async function requireOpenPosts(scope: Scope, ...ids: (string | undefined)[]): Promise<void> {
   const given = ids.filter((id) => id !== undefined)
-  const closed = given.length > 0 ? await closedPosts(scope) : undefined
-  if (given.some((id) => closed?.has(id))) throw new VivimError('not-found')
+  if (given.length === 0) return
+  const closed = await closedPosts(scope)
+  if (given.some((id) => closed.has(id))) throw new VivimError('not-found')
 }
 
 const MAX_READS = 3
@@ -65,7 +66,9 @@ export async function readWithin<T>(scope: Scope, read: () => T | Promise<T>): P
     const { open: before } = await scope()
     const result = await read()
     const after = await scope()
-    if (after.open === before || !before?.some((byte, local) => byte === 1 && !isOpen(after, local))) return result
+    // Stryker disable next-line ConditionalExpression,LogicalOperator: comparing the arrays only saves the scan below.
+    if (!before || after.open === before) return result
+    if (!before.some((byte, local) => byte === 1 && !isOpen(after, local))) return result
   }
   throw new VivimError('unavailable', 'What may be read keeps changing. Try again.')
 }

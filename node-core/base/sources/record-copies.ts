@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Did } from '../../contract/ids.ts'
 import { closedAmong, type Scope, type Sources } from '../../contract/scope.ts'
 import type { ContextWith } from '../feature.ts'
-import type { Collection, Records } from '../records/index.ts'
+import type { Collection, Entry, Listed, Records } from '../records/index.ts'
 
 type Context = ContextWith<'records'>
 
@@ -23,19 +23,23 @@ const known = new WeakMap<Records, Map<string, Map<string, RecordCopy | null>>>(
 async function read<T>(records: Records, account: Did, collection: Collection<T>): Promise<RecordCopy[]> {
   const { name, source } = collection
   if (typeof source === 'string') return []
+  const copyIn = ({ version, open }: Listed<Entry<T>>): RecordCopy | null => {
+    const entry = open()
+    if (!entry) return null
+    const sources = source.conversations(entry.value, account)
+    const isErasable = (source.withoutText?.(entry.value) ?? entry.value) !== entry.value
+    return sources?.length === 0 ? null : { key: entry.key, version, sources, isErasable }
+  }
   const before = known.get(records)?.get(name)
   const index = new Map<string, RecordCopy | null>()
   for (let cursor: string | undefined; ; await setImmediate()) {
     const { rows, more } = await records.scan(collection, { cursor, limit: RECORDS_PER_STEP })
-    for (const { version, open } of rows) {
-      const entry = before?.has(version) ? undefined : open()
-      const sources = entry ? source.conversations(entry.value, account) : []
-      const isErasable = !!entry && (source.withoutText?.(entry.value) ?? entry.value) !== entry.value
-      const copy = entry && sources?.length !== 0 ? { key: entry.key, version, sources, isErasable } : before?.get(version)
-      index.set(version, copy ?? null)
+    for (const row of rows) {
+      const earlier = before?.get(row.version)
+      index.set(row.version, earlier === undefined ? copyIn(row) : earlier)
+      cursor = row.cursor
     }
     if (!more) break
-    cursor = rows.at(-1)?.cursor
   }
   known.set(records, (known.get(records) ?? new Map()).set(name, index))
   return [...index.values()].filter((copy) => copy !== null)
@@ -43,6 +47,7 @@ async function read<T>(records: Records, account: Did, collection: Collection<T>
 
 /** In the collection's order. The same array until the collection changes. */
 export const copiesIn = <T>({ records }: Context, account: Did, collection: Collection<T>): Promise<readonly RecordCopy[]> =>
+  // Stryker disable next-line StringLiteral: any unused name will do.
   records(account).cached([collection], 'copies', () => read(records(account), account, collection))
 
 /** The keys of the records that copy one of `conversations`. */
@@ -64,6 +69,7 @@ export async function closedCopies<T>(
   collection: Collection<T>,
 ): Promise<Set<string>> {
   const visible = await scope()
-  const copies = visible.openCopies ? await copiesIn(context, account, collection) : []
+  if (!visible.openCopies) return new Set()
+  const copies = await copiesIn(context, account, collection)
   return new Set((await closedAmong(visible, copies, ({ sources }) => sources)).map(({ key }) => key))
 }

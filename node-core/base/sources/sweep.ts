@@ -40,6 +40,7 @@ export function createSweep(
   context: ContextWith<'accounts' | 'onCommit' | 'records' | 'scheduler'>,
   { deletedAmong, lastDeletion }: SweepDeps,
 ): Sweep {
+  // Stryker disable next-line StringLiteral: only the log shows this name.
   const tasks = context.scheduler.scope('erasing copies of deleted conversations')
   const erasers: Eraser[] = []
   /** By account: the deletion after which `erasers` last ran. */
@@ -84,7 +85,7 @@ export function createSweep(
     if (last === undefined) return
     for (const erase of swept.get(did) === last ? [] : erasers) await erase(did)
     swept.set(did, last)
-    for (const collection of collections())
+    for (const collection of declaredCollections)
       if (isErasing(collection.source)) await sweepRecords(did, collection, collection.source)
   }
   const wake = (account: { id: number; did: Did }): void =>

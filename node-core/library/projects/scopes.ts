@@ -44,6 +44,7 @@ const hasRepository = (project: Group | undefined): boolean => Boolean(project?.
 /** Whether `reads: 'sessions'` includes a conversation. */
 export const isSession = (groups: Groups, id: string, source: Source, project: string | null | undefined): boolean =>
   sessionSources.includes(source) ||
+  // Stryker disable next-line StringLiteral: any text that is no project's id will do.
   hasRepository(groups.find(project ?? '')) ||
   groups.input.links.values().some((link) => link.withSessions && link.conversation === id)
 
@@ -67,8 +68,8 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
   const known = new WeakMap<Groups, { generation: number; byLimits: Map<string, Visible> }>()
 
   function sessionsOf(groups: Groups): number[] {
-    const moved = [...groups.projects.values()].flatMap((project) => (hasRepository(project) ? project.members : []))
-    const snippets = [...groups.input.links].flatMap(([local, { withSessions }]) => (withSessions ? local : []))
+    const moved = [...groups.projects.values()].filter(hasRepository).flatMap(({ members }) => members)
+    const snippets = [...groups.input.links].filter(([, { withSessions }]) => withSessions).map(([local]) => local)
     return [...groups.input.sessions.keys(), ...moved, ...snippets]
   }
 
@@ -77,10 +78,12 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     const wanted = new Set(tags.map(foldedTag))
     return await mapInSteps([...(await facets.having(account.id, 'tag', tags))], ROWS_PER_STEP, async (locals) => {
       const own = await tagsOfMany(library, account, locals)
-      return (await rowsAt(reader, account.id, locals)).flatMap((row) => {
+      const tagged = (await rowsAt(reader, account.id, locals)).filter((row) => {
         const shown = library.shownOf(account, row)
-        return shown && summaryOf(shown, own.get(row.id) ?? []).tags.some((tag) => wanted.has(foldedTag(tag))) ? row.id : []
+        // Stryker disable next-line ArrayDeclaration: no limit names the tag that Stryker makes up.
+        return shown && summaryOf(shown, own.get(row.id) ?? []).tags.some((tag) => wanted.has(foldedTag(tag)))
       })
+      return tagged.map(({ id }) => id)
     })
   }
 
@@ -89,8 +92,10 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
    * Limits without `reads` may date from 0.5.0, whose projects were smaller, and an upgrade must not widen them.
    */
   async function inProject(account: number, groups: Groups, project: string, reads: Limits['reads']): Promise<number[]> {
-    const closed = new Set(reads ? [] : groups.joinedIndirectly(project))
-    return [...(await facets.having(account, 'projectLimit', [project]))].filter((local) => !closed.has(local))
+    const all = [...(await facets.having(account, 'projectLimit', [project]))]
+    if (reads) return all
+    const closed = new Set(groups.joinedIndirectly(project))
+    return all.filter((local) => !closed.has(local))
   }
 
   /**
@@ -131,6 +136,7 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     // The order matters: the groups must know of every conversation that gets a byte.
     const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account.id])
     const groups = await groupsOf(account.id)
+    // Stryker disable next-line OptionalChaining: `max` always gives a row.
     let open: Uint8Array = new Uint8Array((last?.id ?? 0) + 1).fill(1)
     // After the groups were read, which is when a damaged rule is found.
     await assertNotPaused(reader, account.id)

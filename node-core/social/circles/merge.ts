@@ -2,17 +2,16 @@
  * Merges the versions of a circle that two of its owner's computers wrote. Members only compare version numbers, as
  * `mergeCircles` does, so where the stricter change has the lower number it is repeated with a higher one. Pure.
  */
-import { both, type Conflict, lastWriter, pickField, type TrackingRule } from '../../base/records/index.ts'
+import { both, type Conflict, highest, lastWriter, pickField, type TrackingRule } from '../../base/records/index.ts'
 import { circleVisibility, outranks } from '../../contract/social/policy.ts'
 import { findMember, type Member, mergeCircles, type StoredCircle } from './rules.ts'
 
 type Settings = Omit<StoredCircle['settings'], 'version'>
 
-const openness = (visibility: Settings['visibility']): number => circleVisibility.options.indexOf(visibility)
 const stricterSetting: { [Name in keyof Settings]: (older: Settings[Name], newer: Settings[Name]) => Settings[Name] } = {
   name: lastWriter,
   description: lastWriter,
-  visibility: (older, newer) => (openness(older) < openness(newer) ? older : newer),
+  visibility: highest((visibility) => -circleVisibility.options.indexOf(visibility)),
   history: both,
   anonymous: both,
   rotateDays: Math.min,
@@ -27,6 +26,7 @@ function mergeSettings(
   latest: StoredCircle['settings'],
   { changedBy }: Conflict,
 ): StoredCircle['settings'] {
+  // Stryker disable next-line StringLiteral: if the changes to one field are unknown, so are those to any other.
   if (changedBy('name') === 'unknown') return latest
   const pick = <Name extends keyof Settings>(name: Name): Settings[Name] =>
     pickField(changedBy(name), older[name], newer[name], stricterSetting[name])

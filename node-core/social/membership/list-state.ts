@@ -41,20 +41,22 @@ export function nextState(hold: Hold | undefined, event: ListEvent, circumstance
     return group.removers.length > 0 ? { reason: 'away', since: now, answers: {} } : undefined
   }
   if (!hold) return undefined
+  if (event.kind === 'review') return reviewed(hold, event.mailbox, circumstances)
+
+  // Whatever followed a younger answer is still in the mailbox, unless the computer that was lost has taken it out.
+  const oldest = Math.max(now - relayRetention.mail, hold.reason === 'restored' ? Math.min(hold.since, now) : 0)
+  if (event.sent < oldest || !group.others.includes(event.who)) return hold
+  const answers = { ...hold.answers, [event.who]: event.answer }
+  const likely = judgeList(group, answers, isOwnRestore(hold, circumstances)) === 'likely' ? (hold.likely ?? now) : undefined
+  return reviewed({ ...hold, answers, likely }, 'unread', circumstances)
+}
+
+function reviewed(hold: Hold, mailbox: MailboxState, circumstances: Circumstances): Hold | undefined {
+  const { group, now } = circumstances
   const isRestoredOwner = isOwnRestore(hold, circumstances)
-
-  if (event.kind === 'answer') {
-    // Whatever followed a younger answer is still in the mailbox, unless the computer that was lost has taken it out.
-    const oldest = Math.max(now - relayRetention.mail, hold.reason === 'restored' ? Math.min(hold.since, now) : 0)
-    if (event.sent < oldest || !group.others.includes(event.who)) return hold
-    const answers = { ...hold.answers, [event.who]: event.answer }
-    const likely = judgeList(group, answers, isRestoredOwner) === 'likely' ? (hold.likely ?? now) : undefined
-    return nextState({ ...hold, answers, likely }, { kind: 'review', mailbox: 'unread' }, circumstances)
-  }
-
   // Unread mail may hold a later removal. A restored owner needs its list at once, to answer the members.
-  if (event.mailbox === 'unread' && !isRestoredOwner) return hold
+  if (mailbox === 'unread' && !isRestoredOwner) return hold
   const deadline = Math.min((hold.returned ?? hold.since) + MAX_HOLD_MS, (hold.likely ?? Infinity) + SECOND_ANSWER_MS)
-  const isOverdue = event.mailbox === 'read' && now >= deadline
+  const isOverdue = mailbox === 'read' && now >= deadline
   return isOverdue || judgeList(group, hold.answers, isRestoredOwner) === 'confirmed' ? undefined : hold
 }

@@ -49,18 +49,18 @@ export function decide({ policy, stage, views, now }: ShareFacts, viewer: Viewer
   if (policy.except.some((id) => id === viewer.id)) return deny('excluded')
   const reason = audienceDenial(policy, viewer, action)
   if (reason) return deny(reason)
-  if (policy.starts !== null && now < policy.starts) return deny('not-started')
-  if (policy.expires !== null && now >= policy.expires) return deny('expired')
+  if (now < (policy.starts ?? 0)) return deny('not-started')
+  if (now >= (policy.expires ?? Infinity)) return deny('expired')
   if (!policy.permissions.view || !policy.permissions[action]) return deny('not-permitted')
   if (policy.maxViews !== null && (action === 'view' ? views >= policy.maxViews : copyingActions.includes(action)))
     return deny('view-limit')
   return { allowed: true }
 }
 
-function audienceDenial(policy: Policy, { id, hasLink, memberships = [] }: Viewer, action: Action): DenialReason | undefined {
+function audienceDenial(policy: Policy, { id, hasLink, memberships }: Viewer, action: Action): DenialReason | undefined {
   if (policy.public || (policy.link && hasLink) || policy.people.some((person) => person === id)) return undefined
-  const named = memberships.filter(({ circle }) => policy.circles.includes(circle))
-  if (named.length === 0) return 'not-in-audience'
+  const named = memberships?.filter(({ circle }) => policy.circles.includes(circle))
+  if (!named?.length) return 'not-in-audience'
   const eligible = named.filter(({ joinedLater }) => !joinedLater)
   if (eligible.length === 0) return 'joined-later'
   return eligible.some(({ role }) => rolePermissions[role].includes(circleActionOf[action])) ? undefined : 'role'
