@@ -57,6 +57,7 @@ const commands = {
     await ensureBuilt()
     return await test(['--coverage', ...args], { suite: 'quick,full' })
   },
+  'test:mutation': async (args) => (await import('./mutation.mjs')).testMutants(args),
   async 'test:desktop'(args) {
     await ensureBuilt()
     // One app at a time: windows of two would take the focus from each other.

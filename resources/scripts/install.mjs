@@ -62,7 +62,7 @@ function packagesOf(path) {
  * Runs the invoking npm on its original Node, because the install may replace the pinned one.
  * @param {string[]} args
  */
-function npm(args) {
+export function npm(args) {
   // Include build tools even with NODE_ENV=production. Skip install scripts, which are unnecessary and would need a
   // compiler.
   const all = [...args, '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
