@@ -1,6 +1,6 @@
 /**
  * Runs `COUNT` schedules from the seed `FIRST`, and continues after a failure: `node run.ts FIRST COUNT KIND`.
- * KIND is rhythms, newcomers, visits, anonymous, posts, chats, life, preferred or secrecy. Without a kind, half of them are visits.
+ * KIND is one of `KINDS`. Without a kind, half of the schedules are visits.
  * It uses a process for each core, or `DELIVERY_PROCESSES`.
  */
 import { fork } from 'node:child_process'
@@ -26,11 +26,10 @@ const MALLOC_OPTIONS = {
 
 const [first = 1, count = 100] = process.argv.slice(2, 4).map(Number)
 const MIX = ['chats', 'visits', 'posts', 'visits'] as const
-const kind = [...MIX, ...(['rhythms', 'newcomers', 'anonymous', 'life', 'preferred', 'secrecy'] as const)].find(
-  (name) => name === process.argv[4],
-)
-if (process.argv[4] && !kind) {
-  console.error(`There is no kind of schedule named ${process.argv[4]}.`)
+const KINDS = ['visits', 'anonymous', 'rhythms', 'newcomers', 'posts', 'chats', 'life', 'preferred', 'secrecy'] as const
+const kind = KINDS.find((name) => name === process.argv[4])
+if (![first, count].every(Number.isSafeInteger) || (process.argv[4] && !kind)) {
+  console.error(`Usage: node run.ts FIRST COUNT [${KINDS.join('|')}]`)
   process.exit(2)
 }
 const cores = Number(process.env['DELIVERY_PROCESSES'] ?? availableParallelism())
