@@ -12,7 +12,8 @@ const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd
 
 /**
  * Runs the tests of the quick and the full suite that import a changed file, and those that lie beside a changed file of the same
- * name. Tests of the built program import nothing of it, so only `.ci/run` is sure to cover them.
+ * name. After a change to the node's source it runs the whole full suite, because Vitest sees no import of the node in the tests of
+ * the built program or in `tests/dom`.
  * It names the release suite's groups that the changes touch, but does not run them.
  * @param {string[]} args
  * @returns {Promise<number>} the exit code
@@ -24,9 +25,13 @@ export async function verify([base = 'main']) {
     .filter((path) => /\.tsx?$/.test(path))
     .flatMap((path) => globSync(path.replace(/(\.test)?(\.tsx?)$/, '{,.full}.test$2'), { cwd: root }))
   await ensureBuilt()
-  const codes = [await check()]
-  for (const suite of /** @type {const} */ (['quick', 'full']))
-    codes.push(await test([`--changed=${since}`, '--passWithNoTests'], { suite }))
+  const affected = [`--changed=${since}`, '--passWithNoTests']
+  const changesNode = changed.some((path) => path.startsWith('node-core/') && !/\.test\.tsx?$/.test(path))
+  const codes = [
+    await check(),
+    await test(affected, { suite: 'quick' }),
+    await test(changesNode ? [] : affected, { suite: 'full' }),
+  ]
   if (ownTests.length > 0) codes.push(await test(['--passWithNoTests', ...ownTests], { environment: { VIVIM_SUITE: 'full' } }))
   const passed = codes.every((code) => code === 0)
   say(passed ? 'The checks and the affected tests passed.' : 'A check or a test failed: see above.')
