@@ -5,7 +5,10 @@ import Database from 'better-sqlite3'
 import { migrations } from '../../node-core/app/migrations.ts'
 
 /** Caches are made inside features, so the definitions are read as text. */
-const definition = /(?<!function )\b(defineCollection|createCache)(?:<[^\n]*>)?\(\s*(?:[\w.]+,\s*)?\{/g
+const definition = /(?<!function )\b(defineCollection|createCache|createSharedCache)(?:<[^\n]*>)?\(\s*(?:[\w.]+,\s*)?\{/g
+
+/** These define nothing of their own: a read-only view of `sharing.share`, and the cache beside each collection of invitations. */
+const borrowers = ['library/imports/intake/unit-references.ts', 'social/circles/offers.ts']
 
 /** The text of the object literal whose body starts at `start`, and that text without what is in further brackets. */
 function objectAt(text: string, start: number): { body: string; top: string } {
@@ -19,8 +22,10 @@ function objectAt(text: string, start: number): { body: string; top: string } {
 }
 
 function definitionRows(checkout: string): Record<string, string[]> {
-  const rows: Record<string, string[]> = { defineCollection: [], createCache: [] }
+  const rows: Record<string, string[]> = { defineCollection: [], createCache: [], createSharedCache: [] }
   for (const file of globSync('node-core/**/*.ts', { cwd: checkout, exclude: ['**/*.test.ts'] })) {
+    const path = file.replaceAll('\\', '/').replace('node-core/', '')
+    if (borrowers.includes(path)) continue
     const text = readFileSync(join(checkout, file), 'utf8')
     for (const { 0: opening, 1: kind = '', index } of text.matchAll(definition)) {
       const { body, top } = objectAt(text, index + opening.length)
@@ -28,9 +33,10 @@ function definitionRows(checkout: string): Record<string, string[]> {
       const name = /^'(.*)'$/.exec(field('name'))?.[1]
       const source = /^'(.*)'$/.exec(field('source'))?.[1] ?? (body.includes('withoutText') ? 'copy, erased with it' : 'copy')
       const rule = /^(?:lastWriter|either|both|highest|byField)\b/.exec(field('merge'))?.[0] ?? 'its own'
-      const merge = kind === 'createCache' ? [] : [field('deletionWins') ? `${rule}; a deletion wins` : rule]
-      const path = file.replaceAll('\\', '/').replace('node-core/', '')
-      rows[kind]?.push(`| ${[name ? `\`${name}\`` : 'Named by its caller', ...merge, source, `\`${path}\``].join(' | ')} |`)
+      const merge = kind === 'defineCollection' ? [field('deletionWins') ? `${rule}; a deletion wins` : rule] : []
+      rows[kind]?.push(
+        `| ${[name ? `\`${name}\`` : `The value of \`${field('name')}\``, ...merge, source, `\`${path}\``].join(' | ')} |`,
+      )
     }
   }
   return rows
@@ -62,12 +68,19 @@ function schema(): string {
 }
 
 export function storageReference(checkout: string): string {
-  const { defineCollection: collections = [], createCache: caches = [] } = definitionRows(checkout)
+  const {
+    defineCollection: collections = [],
+    createCache: others = [],
+    createSharedCache: shared = [],
+  } = definitionRows(checkout)
+  const caches = (rows: string[]): string => ['| Name | Source | Defined in |', '| --- | --- | --- |', ...rows.sort()].join('\n')
   return [
     '## Collections',
     ['| Name | Merge rule | Source | Defined in |', '| --- | --- | --- | --- |', ...collections.sort()].join('\n'),
-    '## Caches',
-    ['| Name | Source | Defined in |', '| --- | --- | --- |', ...caches.sort()].join('\n'),
+    '## Shared caches',
+    caches(shared),
+    '## Other caches',
+    caches(others),
     `## Schema ${migrations.at(-1)?.version}`,
     `\`\`\`sql\n${schema()}\n\`\`\``,
   ].join('\n\n')
