@@ -1,5 +1,5 @@
 /** Tracks chunks that were missing when their events arrived, and applies them once received. */
-import { isVivimError } from '../contract/errors.ts'
+import { attempt } from '../contract/attempt.ts'
 import { type EventType, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -164,14 +164,4 @@ async function refillAt(
     await projection.apply(tx, { ...stored, ...keptField(event), parts: [part], refilled: true })
   }
   return true
-}
-
-/** Returns undefined for a malformed chunk. */
-function attempt(read: () => unknown): unknown {
-  try {
-    return read()
-  } catch (error) {
-    if (isVivimError(error, 'event-chunks')) return undefined
-    throw error
-  }
 }
