@@ -1,10 +1,13 @@
+import type { KeyObject } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { codeOfSync } from '../../tests/kit/error-code.ts'
 import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/sync/devices.ts'
+import type { ErrorCode } from '../contract/errors.ts'
 import { didOf } from '../crypto/ed25519.ts'
 import { cutoffOf, isEventValid, rootsOf } from './authority.ts'
 import type { Chains } from './chain.ts'
+import { signEnvelope } from './encoding/envelope.ts'
 
 const [laptop, phone, tablet, thief] = [keyOf(2), keyOf(3), keyOf(4), keyOf(5)]
 const placeOf = ({ signed: { envelope, id } }: Made) => ({ device: envelope.device, seq: envelope.seq, id })
@@ -73,6 +76,29 @@ describe('device authorizations (grants)', () => {
     const again = started()
     const wrong = again.sign(laptop, 'device.revoked', { device: didOf(phone), seq: 0, id: new Uint8Array(32) })
     expect(codeOfSync(() => take(started().chains(), wrong, false))).toBe('event-schema')
+  })
+})
+
+describe('an event about keys or devices', () => {
+  type History = ReturnType<typeof started>
+  /** The same event with a second part, which no rule would read. */
+  function withSecondPart({ signed: { envelope }, first }: Made, key: KeyObject): Made {
+    return { signed: signEnvelope({ ...envelope, chunks: [...envelope.chunks, new Uint8Array(32)] }, key), first }
+  }
+  const succession = (history: History) => history.succeed(1, history.root, thief, history.made[0] as Made, [])
+  const cut = { seq: 0, id: null }
+
+  it.each<[string, ErrorCode, (history: History) => Made]>([
+    ['a second genesis', 'event-not-granted', ({ sign }) => sign(laptop, 'account.created', {})],
+    ['a succession within a chain', 'event-not-granted', ({ sign }) => sign(laptop, 'account.succeeded', {})],
+    ['a succession with two parts', 'event-schema', (history) => withSecondPart(succession(history), thief)],
+    ['a first grant with two parts', 'event-schema', ({ grant, root }) => withSecondPart(grant(root, thief)[0] as Made, thief)],
+    ['a revocation with two parts', 'event-schema', ({ revoke }) => withSecondPart(revoke(laptop, phone, cut), laptop)],
+    ['a malformed fork report', 'event-schema', ({ sign }) => sign(laptop, 'device.forked', { device: didOf(phone) })],
+  ])('is rejected when it is %s', (_, code, make) => {
+    const history = started()
+    const chains = history.chains()
+    expect(codeOfSync(() => take(chains, make(history)))).toBe(code)
   })
 })
 

@@ -21,9 +21,9 @@ const seenProjection = (version: number): Projection => ({
   },
 })
 
-async function filled() {
+async function filled(imports = 50) {
   const store = await testStore({ storage: await openMemoryStorage({ migrations: [...migrations, schema] }) })
-  for (let n = 0; n < 50; n++) await store.import([{ source: 'chatgpt', key: String(n), messages: [] }])
+  for (let n = 0; n < imports; n++) await store.import([{ source: 'chatgpt', key: String(n), messages: [] }])
   const seen = async () =>
     (await store.storage.all<{ position: number }>('SELECT position FROM seen ORDER BY rowid')).map(({ position }) => position)
   const remake = (
@@ -32,7 +32,7 @@ async function filled() {
     onProgress?: (name: string, position: number) => void,
     again = false,
   ) => rebuild(store.storage, store.account.id, store.keys.sealer, projection, signal, onProgress, again)
-  return { store, seen, remake, all: Array.from({ length: 52 }, (_, n) => n + 1) }
+  return { store, seen, remake, all: Array.from({ length: imports + 2 }, (_, n) => n + 1) }
 }
 
 describe('rebuilding derived tables from the log', () => {
@@ -66,6 +66,17 @@ describe('rebuilding derived tables from the log', () => {
       expect(reported[0]).toBeGreaterThan(before.length)
       expect(await outdated(store.storage, store.account.id, [projection])).toEqual([])
     }
+  })
+
+  it('starts again when the tables are marked as outdated while it runs', async () => {
+    const { store, seen, remake, all } = await filled(0)
+    const positions: number[] = []
+    await remake(seenProjection(1), undefined, (_, position) => {
+      if (positions.push(position) === 1)
+        void store.storage.transaction((tx) => tx.run("UPDATE projection SET version = 0 WHERE name = 'seen'"))
+    })
+    expect(positions).toEqual([2, 2, 2])
+    expect(await seen()).toEqual(all)
   })
 
   it('applies every event again when the tables’ version number has increased', async () => {

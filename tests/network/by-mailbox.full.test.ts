@@ -15,6 +15,7 @@ import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, publish, replyTexts, send } from '../kit/social/feed.ts'
 import { mailboxesFor } from '../kit/social/mailboxes.ts'
+import { echo } from '../kit/social/messaging.ts'
 
 const MB = 1_000_000
 
@@ -164,6 +165,21 @@ it('gives a refusal, and no piece, to someone who asks by mail for a share that 
   await visit(ada)
   expect(waitingFor(cy).length).toBeGreaterThan(0)
   expect(waitingFor(cy).filter(({ bytes }) => bytes.length > 20_000)).toEqual([])
+})
+
+it('answers no request by mail whose reply may not be stored', async () => {
+  const answered: string[] = []
+  await using world = await friends(async ({ ada }) =>
+    ada.onStart(({ delivery }) => delivery.answer(echo, ({ body }) => `${answered.push(body)}`)),
+  )
+  const { ada, bo, visit, waitingFor } = world
+  const requests = [{ type: echo.type, body: toCbor('hello') }]
+  await visit(bo, () =>
+    bo.context.records(bo.did).update((batch) => bo.delivery.send(batch, bo.did, askMessage, { requests }, [ada.did])),
+  )
+  expect(waitingFor(ada)).not.toEqual([])
+  await visit(ada)
+  expect([waitingFor(ada), answered]).toEqual([[], []])
 })
 
 it('opens a share with a view limit after one round through the mailboxes, and counts one view however often it was asked for', async () => {

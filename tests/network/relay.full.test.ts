@@ -10,7 +10,7 @@ import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { callRpc } from '../../node-core/network/p2p/index.ts'
 import { sealMail } from '../../node-core/network/relay/mail-cipher.ts'
-import { collect, deposit, lookUp, register } from '../../node-core/network/relay/protocol.ts'
+import { collect, deposit, lookUp, MAX_MESSAGE_BYTES, register } from '../../node-core/network/relay/protocol.ts'
 import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
 import { eventually } from '../kit/network/peers.ts'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
@@ -122,6 +122,23 @@ it('a node does not download a rejected message from its relay mailbox again eac
   using _later = vi.spyOn(systemClock, 'monotonic').mockReturnValue(systemClock.monotonic() + 3_600_000)
   await send('three')
   expect(received.slice(3)).toContain('from the future')
+})
+
+it('a node leaves a message in its relay mailbox until it has stored it', async () => {
+  await using relay = await loopbackRelay()
+  await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
+  await using stranger = await barePeer()
+  await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
+  using inbox = vi
+    .spyOn(bob.delivery, 'receive')
+    .mockRejectedValueOnce(new VivimError('storage-full'))
+    .mockResolvedValue(undefined)
+  const { did } = bob.context.instance
+  const send = (message: Uint8Array) => callRpc(stranger, relay.target, deposit, { to: peerIdOf(did), message })
+  // No answer of the relay could hold this one, so it would block the mailbox.
+  await expect(send(randomBytes(MAX_MESSAGE_BYTES + 1))).rejects.toMatchObject({ code: 'too-large' })
+  await send(await sealMail(Buffer.from('one'), did))
+  await eventually(() => inbox.mock.calls.map(([envelope]) => Buffer.from(envelope).toString())).toEqual(['one', 'one'])
 })
 
 it('a relay with an access list gives relay slots and mailboxes only to listed peers, but accepts mail from anyone', async () => {

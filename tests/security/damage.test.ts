@@ -1,15 +1,20 @@
 /** Damage costs only what it held, opens nothing, and can be repaired. */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, utimesSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { verifyBackup } from '../../node-core/account/backup/chain.ts'
-import { systemClock } from '../../node-core/adapters/clock.ts'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import type { Writer } from '../../node-core/base/writer.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { libraryTables } from '../../node-core/library/conversations/index.ts'
+import { parseEnvelope, signEnvelope } from '../../node-core/log/encoding/envelope.ts'
 import { fileFolder, forTest, testFolder } from '../kit/cleanup.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { sized } from '../kit/soak.ts'
+import { newKey } from '../kit/social/strangers.ts'
 import {
   blobFiles,
   chunkOfRecord,
@@ -58,6 +63,7 @@ const messages = flip(importedChunks)
 const rule = flip(chunkOfRecord('projects.project'))
 const fileIn = (data: string): string => blobFiles(data)[0] ?? ''
 const file: Damage = (data) => flipBit(fileIn(data), 5000)
+const eventId: Damage = (data) => rowsIn(data, 'UPDATE event SET id = zeroblob(32) WHERE position = 2')
 const lockedLibrary: Damage = (data) => clearAsFailedRebuild(data, 'library', libraryTables)
 
 const run = (node: SocialNode, name: 'doctor.verify' | 'doctor.rebuild') => Array.fromAsync(node.client().events(name, {}))
@@ -189,7 +195,7 @@ describe('lost data', () => {
     ['a deletion', 'deletion', flip(chunkOfType('library.conversation-deleted'))],
     ['a grant', 'device', flip(chunkOfType('device.granted', 'DESC'))],
     ['the first event', 'device', flip(chunkOfType('account.created'))],
-    ['an event’s id', 'unknown', (data) => rowsIn(data, 'UPDATE event SET id = zeroblob(32) WHERE position = 2')],
+    ['an event’s id', 'unknown', eventId],
     ['a record whose table was cleared', 'unknown', all(rule, (data) => clearAsFailedRebuild(data, 'records', ['record']))],
   ])('is read only by the owner until it is repaired: %s', async ([, kind, damage]) => {
     const node = await open(damage)
@@ -348,6 +354,46 @@ describe('a repair', () => {
     await expectRepair(node)
   })
 
+  it.for<[string, Damage]>([
+    ['the row of an event is lost', (data) => rowsIn(data, 'DELETE FROM event WHERE position = 4')],
+    ['a chunk’s hash has changed', (data) => rowsIn(data, 'UPDATE chunk SET digest = zeroblob(32) WHERE position = 4')],
+  ])('brings everything back when %s', async ([, damage]) => {
+    await expectRepair(await open(damage))
+  })
+
+  it('takes no copy of an event that is malformed, forged or from another position', async () => {
+    const envelopeAt = (position: number) =>
+      rowsIn<{ envelope: Buffer }>(sample.data, `SELECT envelope FROM event WHERE position = ${position}`)[0]?.envelope ??
+      expect.unreachable()
+    let writer: Writer | undefined
+    const startWriter: typeof quickWriter = async (...call) => {
+      const started = await quickWriter(...call)
+      writer = started.writer
+      return started
+    }
+    const node = await open(eventId, { startWriter })
+    await run(node, 'doctor.verify')
+    const { envelope } = parseEnvelope(envelopeAt(2))
+    const forged = signEnvelope({ ...envelope, time: [envelope.time[0] + 1, 0] }, newKey()).bytes
+    for (const copy of [Buffer.from('junk'), forged, envelopeAt(1)]) {
+      await (writer ?? expect.unreachable()).restoreEvent(1, 2, copy)
+      expect(await node.context.reader.all('SELECT kind, place FROM damage')).toEqual([{ kind: 'event', place: 2 }])
+    }
+    await expectRepair(node)
+  })
+
+  it('does not bring back a deleted conversation from an older backup when the emptied rows are lost', async () => {
+    const node = await open(all())
+    await node.call('conversations.delete', { conversation: sample.first })
+    await node.node.idle()
+    const emptied = 'SELECT id FROM chunk WHERE sealed IS NULL ORDER BY id'
+    const before = await node.context.reader.all(emptied)
+    await restart(node, (data) => rowsIn(data, 'DELETE FROM chunk WHERE sealed IS NULL'))
+    expect(await node.call('damage.repair', { backup: sample.backup })).toMatchObject({ repaired: 0, total: 0 })
+    expect(await node.context.reader.all(emptied)).toEqual(before)
+    expect(await listed(node)).toBe(sample.count - 1)
+  })
+
   it('changes nothing in a file whose account is unreadable', async () => {
     const data = testFolder()
     let before = Buffer.alloc(0)
@@ -386,6 +432,39 @@ describe('a repair', () => {
 })
 
 describe('backups of damaged data', () => {
+  async function backUpAccount(node: SocialNode): Promise<string> {
+    const path = join(testFolder(), 'account.backup')
+    await writeFile(path, (await node.client().download('backups.get', { accountOnly: true })).bytes)
+    return path
+  }
+
+  it.for<[string, Damage]>([
+    ['a Private rule', rule],
+    ['an event', eventId],
+    ['a part that no deletion may erase', flip(chunkOfType('imports.started'))],
+  ])('are refused for one account when %s is damaged', async ([, damage]) => {
+    await expect(backUpAccount(await open(damage))).rejects.toMatchObject({ code: 'storage-corrupt' })
+  })
+
+  it('hold the rest of one account when only content is damaged', async () => {
+    const path = await backUpAccount(await open(all(messages, file)))
+    const { phrase } = sample.backup
+    expect((await verifyBackup(path, phrase)).manifest.damaged).toBe(2)
+    await using restored = await socialNode({
+      startWriter: quickWriter,
+      prepare: (dataDirectory, keychain) =>
+        restoreBackup(path, {
+          dataDirectory,
+          keychain,
+          phrase,
+          clock: systemClock,
+          random: systemRandom,
+          device: { name: 'new', kind: 'server' },
+        }),
+    })
+    expect(await listed(restored)).toBe(sample.count - 1)
+  })
+
   it('keep the last good backup until the data is repaired', async () => {
     const [node, path] = [await open(all()), testFolder()]
     await node.call('backups.set-schedule', { folder: null, every: 24, keep: 1 })

@@ -1,11 +1,19 @@
 /** A forged, replayed, oversized or malformed envelope gets a named 4xx error and changes nothing. */
 
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { z } from 'zod'
 import { DAY } from '../../node-core/contract/durations.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import { fromText, toCbor, toText } from '../../node-core/network/delivery/wire/encoding.ts'
+import type { Did } from '../../node-core/contract/ids.ts'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
+import { chunkOf, encodeValue } from '../../node-core/log/encoding/chunk.ts'
+import { type Envelope, signEnvelope } from '../../node-core/log/encoding/envelope.ts'
+import { defineMessage } from '../../node-core/network/delivery/index.ts'
+import { Parked, parkingLimits } from '../../node-core/network/delivery/parking.ts'
+import { type CardFields, signCard } from '../../node-core/network/delivery/wire/card.ts'
+import { fromText, sha256, toCbor, toText } from '../../node-core/network/delivery/wire/encoding.ts'
 import { openReply, type Payload, sealEnvelope } from '../../node-core/network/delivery/wire/envelope.ts'
 import { addProof, type Signer } from '../../node-core/network/delivery/wire/proof.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
@@ -78,6 +86,7 @@ it('answers 4xx to a forged message from another node, without storing or fetchi
     'changed context': { ...valid, '@context': ['https://good.example/context'] },
     'stripped proof': { ...valid, proof: undefined },
     'linked data signature': { ...valid, proof: undefined, signature: { ...valid.proof, type: 'RsaSignature2017' } },
+    'a value without a canonical form': { ...valid, extension: '\ud800' },
     'key URL': { ...valid, proof: { ...valid.proof, verificationMethod: 'https://good.example/key' } },
     'another account’s signature': signedAgain(valid, other),
     'a key that is not the card’s': await envelope({ ...sender, key: newKey() }),
@@ -93,6 +102,34 @@ it('answers 4xx to a forged message from another node, without storing or fetchi
   for (const days of [-31, 1])
     expect(await post(await envelope(sender, {}, Date.now() + days * DAY))).toBe('400 envelope-expired')
   expect([await rowCounts(), node.received, web.dialed]).toEqual([before, [], []])
+})
+
+it('accepts a contact card only if each of its revocations is a signed revocation in that account', async () => {
+  const [by, revoked] = [newKey(), didOf(newKey())]
+  const chunkFor = (device: Did) => chunkOf(encodeValue({ device, seq: 0, id: null }), randomBytes)
+  const chunk = chunkFor(revoked)
+  async function answerTo(fields: Partial<Envelope>, signer = by, shown = chunk): Promise<string> {
+    const { key, card } = stranger()
+    const event: Envelope = {
+      owner: card.account,
+      device: didOf(by),
+      seq: 1,
+      prev: null,
+      deps: [],
+      time: [1, 0],
+      type: 'device.revoked',
+      chunks: [sha256(chunk)],
+      ...fields,
+    }
+    const { bytes: _, ...rest } = card
+    const revocations = [{ envelope: signEnvelope(event, signer).bytes, chunk: shown }]
+    return await post(await envelope({ key, card: { ...card, bytes: signCard({ ...(rest as CardFields), revocations }, key) } }))
+  }
+  expect(await answerTo({})).toBe('202')
+  expect(await answerTo({ owner: sender.card.account }), 'another account').toBe('403 proof-invalid')
+  expect(await answerTo({ type: 'device.renamed' }), 'another type').toBe('403 proof-invalid')
+  expect(await answerTo({}, newKey()), 'another signer').toBe('403 proof-invalid')
+  expect(await answerTo({}, by, chunkFor(sender.card.device)), 'another device').toBe('403 proof-invalid')
 })
 
 it('rejects a message from another node when the message is malformed or larger than 1 MiB', async () => {
@@ -153,6 +190,18 @@ it('accepts or refuses an incoming message, never with an internal error, when o
     }),
     { seed: testSeed, numRuns: sized(60, 3000) },
   )
+})
+
+it('tells the sender to keep a message when too many of theirs wait to be opened', async () => {
+  const locked = defineMessage('test.locked', 'person', z.string())
+  node.delivery.on(locked, () => {
+    throw new Parked('a key')
+  })
+  const from = stranger()
+  const send = async (by: Signer) => node.delivery.receive(bytesOf(await envelope(by, { type: locked.type })))
+  for (let n = 0; n < parkingLimits.perSender; n++) await send(from)
+  await expect(send(from)).rejects.toMatchObject({ code: 'unavailable' })
+  await expect(send(stranger())).resolves.toBeUndefined()
 })
 
 it('rejects a message whose sender is blocked, is on a blocked domain, or falsely claims to be on an allowed domain', async () => {

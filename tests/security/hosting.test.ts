@@ -92,6 +92,11 @@ describe('a user on someone else’s node', () => {
     }
   })
 
+  it('cannot choose the node’s mail relays', async () => {
+    const user = await newUser()
+    await expect(user.call('mail.configure', { relays: [] })).rejects.toMatchObject(failure('forbidden'))
+  })
+
   it('cannot call any API method that takes a file path or that is missing from the allow list for such users', () => {
     const allowed = Object.entries<Method>(api).filter(([name, method]) =>
       userMayCall(hostedAccess, name, method, { invited: true }),

@@ -1,10 +1,12 @@
-/** Forged, foreign, expired and replayed tokens and proofs are refused over HTTP. */
+/** Forged, foreign, expired and replayed tokens and proofs are refused over HTTP. A token gets no more rights than its creator. */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sessionHandlers } from '../../node-core/account/sessions/index.ts'
+import type { SessionId } from '../../node-core/contract/method.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { type HttpServer, newDid, startHttpServer } from '../kit/nodes/http-server.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 let server: HttpServer
 const { privateKey: deviceKey } = generateKeyPairSync('ed25519')
@@ -93,5 +95,39 @@ describe('the HTTP server', () => {
     expect((await post('/api/v1/auth/challenge', { session })).status).toBe(400)
     expect((await post('/api/v1/auth/refresh', { refreshToken })).json()).toMatchObject({ code: 'session-expired' })
     expect((await post('/api/v1/auth/refresh', { refreshToken: 'nonsense' })).status).toBe(400)
+  })
+})
+
+describe('creating an API token', () => {
+  let node: SocialNode
+  beforeAll(async () => {
+    node = await socialNode()
+  })
+  afterAll(() => node.close())
+  const key = 'ab'.repeat(32)
+  const tokenCount = async () => (await node.call('tokens.list', {})).items.length
+
+  it.each([
+    ['tokens.create', { name: 'a', scopes: ['write'] }],
+    ['tokens.create', { name: 'a', scopes: ['add'] }],
+    ['tokens.pair', { name: 'a', key }],
+  ])('is refused to a session that may not write itself: %s %j', async (name, input) => {
+    const caller = { kind: 'session', account: node.did, session: 'test' as SessionId, capabilities: ['read', 'admin'] } as const
+    const answer = node.node.dispatch.call(name, input, caller, { signal: new AbortController().signal })
+    await expect(answer).rejects.toMatchObject({ code: 'forbidden', detail: 'A token cannot grant more than you have.' })
+    expect(await tokenCount()).toBe(0)
+  })
+
+  it('is refused when the token has already expired', async () => {
+    await expect(node.call('tokens.create', { name: 'a', scopes: ['read'], expires: 1 })).rejects.toMatchObject({
+      code: 'bad-request',
+    })
+  })
+
+  it('is refused when another account has a token with that key', async () => {
+    await node.call('tokens.pair', { name: 'a', key })
+    const other = node.client((await node.call('accounts.create', {})).did)
+    await expect(other.call('tokens.pair', { name: 'b', key })).rejects.toMatchObject({ code: 'already-there' })
+    expect(await tokenCount()).toBe(1)
   })
 })

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { appendFile, mkdir, open, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -13,15 +12,12 @@ import { recoverStore } from '../../app/restore/recover.ts'
 import { restoreBackup } from '../../app/restore/restore.ts'
 import { openBlobs } from '../../app/storage/files.ts'
 import type { BlobId } from '../../contract/ids.ts'
-import { sealFrames } from '../../crypto/frames.ts'
-import { deriveSeed, newPhrase, seedOf } from '../../crypto/phrase.ts'
-import { x25519Of } from '../../crypto/x25519.ts'
+import { newPhrase } from '../../crypto/phrase.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import { createAccount, phraseOf } from '../identity/accounts.ts'
 import { verifyBackup } from './chain.ts'
 import { createBackup } from './create.ts'
-import { encodeManifest, newHeader } from './format.ts'
 import { createBackups } from './handlers.ts'
 
 let folder: string
@@ -323,41 +319,6 @@ describe('an invalid backup', () => {
       code: expect.stringMatching(/^backup-damaged|phrase-mismatch$/),
     })
     expect((await verifyBackup(at('good'), phrase)).manifest.accounts).toEqual([node.account.did])
-  })
-
-  it('fails to restore when its manifest has a wrong hash or size, a duplicate entry, or an unsafe path such as ../evil', async () => {
-    const { phrase } = await filled()
-    const recovery = x25519Of(deriveSeed(seedOf(phrase), 'recovery')).publicKey
-    const content = Buffer.from('content')
-    const sha256 = new Uint8Array(createHash('sha256').update(content).digest())
-    const made = async (members: { name: string; size: number; sha256: Uint8Array }[], more = {}): Promise<string> => {
-      const { bytes, key } = await newHeader([recovery], random)
-      const manifest = encodeManifest({ v: 1, created: 0, product: '', schema: 1, accounts: ['did'], members, ...more })
-      const trailer = Buffer.alloc(8)
-      trailer.writeBigUInt64BE(BigInt(manifest.length))
-      const plain = async function* () {
-        yield* [...members.map(() => content), manifest, trailer]
-      }
-      await writeFile(at('made'), bytes)
-      for await (const piece of sealFrames(plain(), { keys: key.keys, random, place: () => key.place }))
-        await appendFile(at('made'), piece)
-      return at('made')
-    }
-    const store = { name: 'store.db', size: 7, sha256 }
-    expect((await verifyBackup(await made([store]), phrase)).manifest.members).toEqual([store])
-    const restore = async (members: Parameters<typeof made>[0], more = {}) =>
-      restoreBackup(await made(members, more), partsFor(phrase))
-    await expect(restore([{ ...store, sha256: random(32) }])).rejects.toMatchObject({ code: 'backup-damaged' })
-    await expect(restore([{ ...store, size: 6 }])).rejects.toMatchObject({ code: 'backup-damaged' })
-    await expect(restore([store, store])).rejects.toMatchObject({ code: 'backup-damaged' })
-    await expect(restore([store], { accounts: [] })).rejects.toMatchObject({ code: 'backup-damaged' })
-    for (const name of ['../evil', 'keychain.json', 'blobs/../../evil', '/etc/evil', `blobs/${'a'.repeat(16)}/aa/..`]) {
-      await expect(restore([store, { ...store, name }]), name).rejects.toMatchObject({ code: 'backup-damaged' })
-    }
-    // The content is not a VIVIM store.
-    await expect(restore([store])).rejects.toMatchObject({ code: expect.stringMatching(/^storage-corrupt|store-foreign$/) })
-    expect((await readdir(folder)).sort()).toEqual(['data', 'made', 'restored'])
-    expect(await readdir(at('restored'))).toEqual(['lock.db'])
   })
 
   it('fails to restore when its file is missing, or when the recovery phrase is malformed or belongs to another account', async () => {

@@ -11,7 +11,10 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { signGrant } from '../../crypto/grants.ts'
-import { newerRecord, signRecord, verifyRecord } from '../identity/account-record.ts'
+import { chunkOf, encodeValue } from '../../log/encoding/chunk.ts'
+import { digestOf } from '../../log/encoding/cid.ts'
+import { parseEnvelope, signEnvelope } from '../../log/encoding/envelope.ts'
+import { authorityOf, newerRecord, signRecord, verifyRecord } from '../identity/account-record.ts'
 import { phraseOf } from '../identity/accounts.ts'
 import { createRecords, type Records } from './account-records.ts'
 import { rootHandlers } from './root-handlers.ts'
@@ -66,6 +69,14 @@ describe('an account’s signed public record', () => {
     expect(read(await recordOf())).toMatchObject({ name: null })
     await records.handlers['account.publish']({ on: false }, call())
     await expect(records.recordOf(store.account.did)).rejects.toMatchObject({ code: 'not-found' })
+  })
+
+  it('is no longer signed once the node’s device is revoked', async () => {
+    await publish()
+    const { root } = await otherDevice(store, 1)
+    const { id, did, device } = store.account
+    await store.writer.append(id, [{ type: 'device.revoked', parts: [{ device, seq: 0, id: null }] }], { did, key: root })
+    await expect(recordOf()).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
   it('is reissued only when half its lifetime has passed or its content changes', async () => {
@@ -125,6 +136,18 @@ describe('an account’s signed public record', () => {
     const { first } = strange.succeed(0, strange.root, keyOf(9), genesis, [])
     const roots = opened.roots && { ...opened.roots, successions: [first as never] }
     expect(read(signRecord({ ...payload, roots }, store.account.deviceKey))).toBe('record-invalid')
+    // A thief would replace the genesis, which names the successor key.
+    const proof = opened.roots ?? expect.unreachable()
+    const { envelope } = parseEnvelope(proof.envelope)
+    const chunk = chunkOf(encodeValue(genesis.first), store.random)
+    const named = { ...envelope, chunks: [digestOf(chunk)] }
+    const geneses = [
+      { chunk },
+      { chunk, envelope: signEnvelope(named, thief.key).bytes },
+      { chunk, envelope: signEnvelope({ ...named, device: thief.did }, thief.key).bytes },
+    ]
+    for (const fields of geneses)
+      expect(() => authorityOf({ ...payload, roots: { ...proof, ...fields } })).toThrow('The genesis event is invalid.')
   })
 
   it('is rejected when the signing device is not authorized to publish, or when verified against another account', async () => {

@@ -307,6 +307,17 @@ describe('a pairing for a home server', () => {
     expect(() => ask(key)).toThrow(invalid)
   })
 
+  it.each([
+    ['a restore without', true, undefined],
+    ['another pairing with', false, new Uint8Array(32)],
+  ])('refuses to confirm %s the key of the backups', async (_, restore, backupKey) => {
+    const { pairings, id, join } = setUpServer(restore)
+    const key = newKey()
+    join(key)
+    const confirming = pairings.confirm(alice, id, numberOf(claimOf(key)), async () => ({ grant: 'signed' }), backupKey)
+    await expect(confirming).rejects.toMatchObject({ code: 'bad-request' })
+  })
+
   it('ends with the next one', () => {
     const { pairings, join } = setUpServer()
     pairings.create(alice, 'nas.local:4747')

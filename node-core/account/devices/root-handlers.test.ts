@@ -153,6 +153,18 @@ describe('replacing an account’s root key', () => {
     expect(await at.states()).toMatchObject(after)
   })
 
+  it.each([
+    ['keeps the events of a forked device that the user does not name', false, null],
+    ['discards the events of a forked device that the user drops', true, 0],
+  ])('%s', async (_, isDropped, cut) => {
+    const copied = await otherDevice(store, 1)
+    const branches = ['one', 'another'].map((name) => copied.forge('library.tagged', [tag(name)]))
+    expect(await takes([copied.grant, ...branches])).toEqual([undefined, undefined, 'event-fork'])
+    const drop = isDropped ? [copied.did] : []
+    expect(await at.call('account.succeed', { phrase, keep: [], drop })).toMatchObject({ gone: drop })
+    expect((await at.cuts())[copied.did]).toBe(cut)
+  })
+
   /** The old root revokes, and lets a further device in. */
   async function lateEvents(key: typeof store.account.deviceKey): Promise<MadeEvent[]> {
     const { did, device, id } = store.account

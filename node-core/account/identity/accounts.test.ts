@@ -4,12 +4,16 @@ import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../adapters/storage-memory/storage.ts'
 import { migrations } from '../../app/migrations.ts'
 import { createWriter } from '../../app/workers/writer-core.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import vectors from '../../contract/vectors/keys.json' with { type: 'json' }
+import { newPhrase } from '../../crypto/phrase.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Storage } from '../../ports/storage.ts'
+import { recoveryKeyOf } from '../backup/open.ts'
 import { type AccountDeps, confirmPhrase, createAccount, openAccounts, phraseOf } from './accounts.ts'
 import { decodeBundle, encodeBundle, keychainEntryName } from './bundle.ts'
+import { beginJoinInBackup, freshKeys } from './join-account.ts'
 import { createKeyring } from './keyring.ts'
 import { recoverAccount } from './recover-account.ts'
 
@@ -34,6 +38,19 @@ describe('accounts', () => {
   }
   const events = async () =>
     (await storage.all<{ type: string }>('SELECT type FROM event ORDER BY account, position')).map(({ type }) => type)
+
+  it('are not joined in a backup of another account, or with another account’s recovery key', async () => {
+    const { did } = await createAccount(parts(), stranger)
+    const deps = { ...parts(new MemoryKeychain()), storage }
+    const keys = freshKeys(deps.random)
+    const join = (account: Did, phrase: string) =>
+      beginJoinInBackup(deps, { did: account, successor: deps.random(32), grant: deps.random(1) }, keys, recoveryKeyOf(phrase))
+    await expect(join(keys.device, stranger)).rejects.toMatchObject({ code: 'phrase-mismatch' })
+    await expect(join(did, newPhrase(deps.random))).rejects.toBeInstanceOf(VivimError)
+    expect(await deps.keychain.get(keychainEntryName(keys.device))).toBeUndefined()
+    await join(did, stranger)
+    expect(await storage.all('SELECT device FROM account')).toEqual([{ device: keys.device }])
+  })
 
   it('get consecutive ids when four are created concurrently and one creation fails for reusing a recovery phrase', async () => {
     const deps = parts()

@@ -15,6 +15,7 @@ import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { IncomingEvent } from '../../log/accept/check.ts'
+import { digestOf } from '../../log/encoding/cid.ts'
 import { limits } from '../../log/encoding/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
@@ -191,6 +192,29 @@ describe('sync under network and peer faults', () => {
     ])
       expect((await ask(first, { cursor })).events).toEqual(whole.events)
   })
+})
+
+it('fills in a missing payload only if it is valid, and not during a rebuild', async () => {
+  const junk = Buffer.from('no')
+  const events: IncomingEvent[] = [
+    other.make('library.tagged', [{ tag: 7 }]),
+    { ...other.make('library.tagged', [], { chunks: [digestOf(junk)] }), chunks: [junk] },
+    other.make('library.tagged', tag('fine')),
+  ]
+  expect((await ask(first, { changes: events.map(({ envelope }) => ({ envelope, chunks: [null] })) })).rejected).toEqual([])
+  const fill = async () =>
+    Promise.all(
+      events.map(({ chunks }) =>
+        first.writer.refill(
+          1,
+          chunks.filter((one) => one !== null),
+        ),
+      ),
+    )
+  await first.storage.transaction((tx) => tx.run('UPDATE projection SET position = 0'))
+  expect(await fill()).toEqual([0, 0, 0])
+  await first.rebuild()
+  expect(await fill()).toEqual([0, 0, 1])
 })
 
 it('answers storage-full when the disk fills during a push of events, and accepts the remaining events once there is room', async () => {
