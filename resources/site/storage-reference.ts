@@ -10,6 +10,23 @@ const definition = /(?<!function )\b(defineCollection|createCache|createSharedCa
 /** These define nothing of their own: a read-only view of `sharing.share`, and the cache beside each collection of invitations. */
 const borrowers = ['library/imports/intake/unit-references.ts', 'social/circles/offers.ts']
 
+/** For the tables whose migration was released without a comment, and so cannot get one. */
+const tableComments: Readonly<Record<string, string>> = {
+  acknowledged: 'When each device last reported that it was fully synced.',
+  cached_group: 'The groups by which the items in `cached` are listed.',
+  cached_text: 'The items in `cached` that are in the search index.',
+  cached_vector: 'The vectors of cached posts, for searching by meaning.',
+  conversation_outdated: 'The conversations that an earlier release read, and that are still to be repaired.',
+  domain_rule: 'The operator’s rules for other servers, by domain.',
+  former_device: 'This store’s device keys from before a recovery, each with its last event at that time.',
+  other_node: 'The nodes that this one syncs with.',
+  record_vector: 'The vectors of the posts in `record`, for searching by meaning.',
+  removed_account: 'The numbers of deleted accounts, which are never used again.',
+  session: 'Who is signed in, by a link or as a paired device.',
+  undone_import: 'The imports that were undone, and when.',
+  watched_folder: 'The folders whose files are imported when they change.',
+}
+
 /** The text of the object literal whose body starts at `start`, and that text without what is in further brackets. */
 function objectAt(text: string, start: number): { body: string; top: string } {
   let [at, depth, top] = [start, 1, '']
@@ -57,8 +74,11 @@ function schema(): string {
       .prepare<[], { name: string; sql: string }>(select)
       .all()
       .map(({ name, sql }) => {
-        const comments = commentsAbove(`CREATE [A-Z ]+ ${name}\\b`) + commentsAbove(`ALTER TABLE ${name} ADD COLUMN (\\w+)`)
-        return `${sql.startsWith('CREATE TABLE') ? '\n' : ''}${comments}${sql};`
+        const isTable = sql.startsWith('CREATE TABLE')
+        const above = tableComments[name] ? `-- ${tableComments[name]}\n` : commentsAbove(`CREATE [A-Z ]+ ${name}\\b`)
+        const comments = above + commentsAbove(`ALTER TABLE ${name} ADD COLUMN (\\w+)`)
+        if (isTable && !comments) throw new Error(`Write an SQL comment above the table ${name}.`)
+        return `${isTable ? '\n' : ''}${comments}${sql};`
       })
       .join('\n')
       .trim()
