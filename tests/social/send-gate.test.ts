@@ -1,4 +1,5 @@
-/** What a member who has missed a removal can still send, and how long an answer stays available. */
+/** What a member who has missed a removal can still send, how long an answer stays available, and what a withdrawal overtakes. */
+
 import { expect, it } from 'vitest'
 import { postMessage } from '../../node-core/social/circles/anonymous/store.ts'
 import { threadRequest } from '../../node-core/social/feed/messages.ts'
@@ -7,10 +8,11 @@ import { compareRequest } from '../../node-core/social/older-nodes/messages.ts'
 import { announce } from '../../node-core/social/presence/messages.ts'
 import { postFetch } from '../../node-core/social/sharing/messages.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
-import { replyTexts } from '../kit/social/feed.ts'
+import { feedIds, replyTexts } from '../kit/social/feed.ts'
 import { sdpWith } from '../kit/social/realtime.ts'
 import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
+import type { Machine } from '../network/simulator/machine.ts'
 
 const { circle, group: chat, post, postPicture, start } = await prepareVisits()
 
@@ -147,4 +149,53 @@ it('sends a removal that a domain rule had refused once the rule is gone', async
     await ada.call('delivery.retry', {})
   })
   expect((await visit(bo, () => bo.call('circles.list', {}))).items).toEqual([])
+})
+
+/** Each function sends Bo something from Ada that says “Regretted”, and returns the function that takes it back. */
+const withdrawable: Record<string, (ada: Machine, bo: Machine, cy: Machine) => Promise<() => Promise<unknown>>> = {
+  async 'request for consent'(ada, bo, cy) {
+    const share = await post(ada, { comment: 'Regretted', policy: { people: [cy.did] }, stakeholders: [bo.did] })
+    return () => ada.call('shares.revoke', { share })
+  },
+  async 'invitation to a circle'(ada, bo) {
+    const { id } = await ada.call('circles.create', { name: 'Regretted' })
+    await ada.call('circles.invite', { circle: id, who: bo.did })
+    return () => ada.call('circles.remove', { circle: id, who: bo.did })
+  },
+  async reshare(ada, _, cy) {
+    await cy.start()
+    const id = await post(cy, { comment: 'Regretted', policy: { public: true } })
+    await expect.poll(() => feedIds(ada)).toContain(id)
+    await ada.call('feed.reshare', { id })
+    return () => ada.call('feed.unreshare', { id })
+  },
+}
+
+it.each(Object.entries(withdrawable).flatMap(([name, send]) => ['after', 'before'].map((order) => ({ name, order, send }))))(
+  'shows no $name when its withdrawal arrives $order it',
+  async ({ order, send }) => {
+    await using world = await start()
+    const { ada, bo, cy, visit } = world
+    const lists = ['consents.list', 'circles.list', 'feed.list', 'notifications.list'] as const
+    const shown = async () => JSON.stringify(await Promise.all(lists.map((list) => bo.call(list, {}))))
+    await ada.start()
+    const withdraw = await send(ada, bo, cy)
+    await world.wait(1000)
+    await bo.start()
+    if (order === 'after') {
+      await world.collect(bo)
+      expect(await shown()).toContain('Regretted')
+    }
+    await withdraw()
+    await world.wait(1000)
+    expect(await visit(bo, shown)).not.toContain('Regretted')
+  },
+)
+
+it('shows no request for consent from a blocked person', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit } = world
+  await visit(bo, () => bo.call('people.block', { who: ada.did }))
+  await visit(ada, () => post(ada, { policy: { people: [cy.did] }, stakeholders: [bo.did] }))
+  expect((await visit(bo, () => bo.call('consents.list', {}))).items).toEqual([])
 })

@@ -6,6 +6,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { rememberNames } from '../people/index.ts'
 import type { AskForKey } from './catch-up.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
@@ -61,9 +62,15 @@ export function receiveFromOwners(
     await changed(account)
   }
 
-  delivery.on(circleInvite, async ({ account, from, body }) => {
+  const exclusive = createLocks()
+  /** An invitation from a mailbox and its withdrawal can arrive at the same time. */
+  const onInTurn: typeof delivery.on = (kind, handle) =>
+    delivery.on(kind, (message) => exclusive(`${message.account} ${message.from}`, async () => await handle(message)))
+
+  onInTurn(circleInvite, async ({ account, from, time, body }) => {
     if (!isDid(from) || (await people.isBlocked(account, from))) return
     const id = circleIdOf(from, body.nonce)
+    if (await offers.isWithdrawn(account, id, { version: body.version, time })) return
     if (body.version <= (await knownVersion(account, id)) || (await offers.get(account, id))?.accepted) return
     const known = await context.records(account).get(circles, id)
     // The account has accepted, and the owner had not heard of it yet.
@@ -134,8 +141,9 @@ export function receiveFromOwners(
     return true
   }
 
-  delivery.on(circleRemoved, async ({ account, from, body }) => {
+  onInTurn(circleRemoved, async ({ account, from, time, body }) => {
     const id = circleIdOf(from, body.nonce)
+    await offers.noteWithdrawal(account, id, { version: body.version, time })
     const version = await knownVersion(account, id)
     if (version === 0 || body.version < version) return
     const circle = await context.records(account).get(circles, id)

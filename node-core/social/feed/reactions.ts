@@ -35,6 +35,14 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
     groups: ({ body }) => [body.post.author],
     limits: () => awaitedLimits,
   })
+  /** When followed people took back their reshares. That message can arrive while the reshare still waits in a mailbox. */
+  const undone = createCache<number>(deps.context, {
+    name: 'feed.undone-reshare',
+    source: 'none',
+    subject: 'none',
+    time: () => clock.now(),
+    limits: () => awaitedLimits,
+  })
   const mayReact = createRateLimiter(clock, REACTIONS_PER_SENDER_AND_HOUR)
 
   /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */
@@ -141,15 +149,19 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   async function show(reshare: Reaction): Promise<void> {
     const { account, from, time, body } = reshare
     const { post: ref, active, card } = body
-    const wanted = active && (await people.isSubscribed(account, from))
+    const key = `${from} ${ref.id}`
+    const isSubscribed = await people.isSubscribed(account, from)
+    const wanted = active && isSubscribed
     if (wanted && !mayReact(account, from)) throw new VivimError('too-many-requests')
     const fetched = wanted && !(await timeline.get(account, ref.id)) ? await posts.obtain(account, ref, card) : undefined
     await withPost(account, ref.id, async () => {
+      if (active && time < ((await undone.get(account, key)) ?? 0)) return
+      // Only VIVIM messages carry reliable times.
+      if (!active && isSubscribed && isDid(from)) await undone.put(account, key, time)
       const before = await timeline.get(account, ref.id)
       const entry = before ?? (fetched && { post: fetched, at: Math.min(time, clock.now()) })
-      if (wanted && !entry && isDid(ref.author))
-        await awaited.put(account, `${from} ${ref.id}`, { ...reshare, body: { post: ref, active } })
-      else if (await awaited.get(account, `${from} ${ref.id}`)) await awaited.delete(account, `${from} ${ref.id}`)
+      if (wanted && !entry && isDid(ref.author)) await awaited.put(account, key, { ...reshare, body: { post: ref, active } })
+      else if (await awaited.get(account, key)) await awaited.delete(account, key)
       if (!entry || (before?.via?.includes(from) ?? false) === wanted || (wanted && !entry.post.permissions.reshare)) return
       const via = [...(before?.via ?? []).filter((id) => id !== from), ...(wanted ? [from] : [])].slice(0, MAX_RESHARERS)
       const post = wanted && body.byGroup && !isDid(from) ? { ...entry.post, group: entry.post.group ?? from } : entry.post

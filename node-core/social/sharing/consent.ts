@@ -46,10 +46,11 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
   const { delivery, people, notifications } = deps
   const exclusive = createLocks()
 
-  delivery.on(consentAsk, ({ account, from, body }) =>
+  delivery.on(consentAsk, ({ account, from, time, body }) =>
     exclusive(account, async () => {
       if (!isDid(from) || (await people.isBlocked(account, from))) return
       const id = postIdOf(from, body.key)
+      if (await requests.isWithdrawn(account, id, { version: body.revision, time })) return
       const known = await requests.get(account, id)
       if (known && known.revision >= body.revision) return
       const answer = !known || (known.answer === 'granted' && known.terms !== body.terms) ? null : known.answer
@@ -66,12 +67,14 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
       await notifications.notify(account, { ...notice, text: clip(body.content.warning ?? textOf(body.content), 140) })
     }),
   )
-  delivery.on(consentCancel, ({ account, from, body }) =>
+  delivery.on(consentCancel, ({ account, from, time, body }) =>
     exclusive(account, async () => {
-      const known = await requests.get(account, postIdOf(from, body.key))
+      const id = postIdOf(from, body.key)
+      await requests.noteWithdrawal(account, id, { version: body.revision, time })
+      const known = await requests.get(account, id)
       if (!known || known.revision > body.revision) return
-      await notifications.retract(account, { kind: 'consent-request', from, subject: known.id })
-      await requests.delete(account, known.id)
+      await notifications.retract(account, { kind: 'consent-request', from, subject: id })
+      await requests.delete(account, id)
     }),
   )
 
