@@ -92,6 +92,23 @@ describe('authorization of incoming ActivityPub activities', () => {
     },
   )
 
+  it.each<[string, () => Json]>([
+    ['accepts a Follow of another actor', () => mallory.activity('Accept', { type: 'Follow', actor: me, object: bob.id })],
+    ['restores another server’s post', () => mallory.activity('Undo', mallory.activity('Delete', genuine.id))],
+  ])('answers 403 to an activity that %s', async (_name, activity) => {
+    expect(await mallory.send(alice, activity())).toBe(403)
+    await expectUnchanged()
+  })
+
+  it('answers 403 to an activity from a blocked domain, without a request to that domain', async () => {
+    const unwanted = await startFediverse()
+    const actor = unwanted.actor('unwanted')
+    await alice.call('domains.set', { domain: unwanted.host, rule: 'block' })
+    const status = await actor.send(alice, actor.activity('Follow', me)).finally(unwanted.close)
+    await alice.call('domains.remove', { domain: unwanted.host })
+    expect([status, unwanted.requests]).toEqual([403, []])
+  })
+
   it('ignores an Accept with no matching Follow, and a direct post addressed to someone else', async () => {
     const stranger = hostile.actor('stranger')
     await stranger.send(alice, stranger.activity('Accept', { type: 'Follow', actor: me, object: stranger.id }))
@@ -123,6 +140,7 @@ describe('fetching remote ActivityPub documents', () => {
   it.each<[string, (document: Json) => Json]>([
     ['foreign-id', (document) => ({ ...document, id: bob.id })],
     ['foreign-owner', (document) => ({ ...document, publicKey: { ...document.publicKey, owner: bob.id } })],
+    ['foreign-key', (document) => ({ ...document, publicKey: `${bystander.origin}/key` })],
     ['uploaded-file', (document) => serving('application/json', document)],
     ['redirect-loop', (document) => redirecting(document.id)],
     [

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { toBase32 } from '../../node-core/contract/ids.ts'
 import { signFingerprints } from '../../node-core/social/calls/fingerprints.ts'
-import { answerRequest, endRequest, iceRequest, offerRequest } from '../../node-core/social/calls/messages.ts'
+import { answerRequest, endRequest, iceRequest, missedMessage, offerRequest } from '../../node-core/social/calls/messages.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
-import { follow } from '../kit/social/feed.ts'
+import { follow, send } from '../kit/social/feed.ts'
 import { liveOf, sdpWith } from '../kit/social/realtime.ts'
 
 let ada: SocialNode
@@ -120,6 +120,18 @@ it.each([
   ['an oversized file', { kind: 'file' as const, file: { name: 'a', size: 2 ** 31 } }],
 ])('fails with “bad-request” for a call offer that has the defect “%s”', async (_, fields) => {
   expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, ...fields }))).toBe('bad-request')
+})
+
+it('does not let a caller accept their own call for the callee', async () => {
+  const id = await ring(ada, bo)
+  const proof = await signFingerprints(ada.delivery, ada.did, bo.did, { id, type: 'answer', sdp })
+  expect(await codeOf(ada.delivery.request(ada.did, bo.did, answerRequest, { id, sdp, proof }))).toBe('conflict')
+  await bo.call('calls.end', { id })
+})
+
+it('shows no missed call from a stranger', async () => {
+  await send(bo, cy, missedMessage, { id: newId(), kind: 'video' })
+  expect((await cy.call('notifications.list', {})).items.map(({ kind }) => kind)).not.toContain('call')
 })
 
 it('returns “not-found” when a third person tries to answer or end a call between two other people', async () => {

@@ -1,9 +1,16 @@
 /** Summaries and answers that are false, repeated, too large or from someone who is not a member. */
+
 import { randomBytes, randomUUID } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { decode, encode } from '@ipld/dag-cbor'
 import { expect, it } from 'vitest'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
+import type { MessageKind } from '../../node-core/network/delivery/index.ts'
+import { credentialMessage, credentials } from '../../node-core/social/circles/anonymous/store.ts'
+import { rosterStatement, type SignedEpoch } from '../../node-core/social/circles/messages.ts'
+import { circles } from '../../node-core/social/circles/store.ts'
+import { memberReplyMessage, replyStatement } from '../../node-core/social/feed/messages.ts'
+import { pairScope } from '../../node-core/social/reconcile/index.ts'
 import {
   type Page,
   pack,
@@ -15,9 +22,11 @@ import {
   unpack,
 } from '../../node-core/social/reconcile/messages.ts'
 import { emptySketch } from '../../node-core/social/reconcile/sketch.ts'
+import { postFetch, postPiece } from '../../node-core/social/sharing/messages.ts'
+import { codeOf } from '../kit/error-code.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
-import { feedIds } from '../kit/social/feed.ts'
+import { feedIds, replyTexts } from '../kit/social/feed.ts'
 import { DAY, HOUR } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
@@ -44,9 +53,14 @@ const ask = async (asker: Machine, { did }: Machine, summary = greedy()): Promis
   unpack(page, await nodeOf(asker).delivery.request(asker.did, did, pageRequest, summary))
 const itemsIn = ({ parts }: Page) =>
   parts.flatMap(([topic, part]) => (topic === 'items' ? (part as { id: string; version: number; body: Uint8Array }) : []))
-const send = (from: Machine, { did }: Machine, kind: typeof pageMessage, body: Uint8Array) =>
+const send = <Body>(from: Machine, { did }: Machine, kind: MessageKind<Body>, body: Body) =>
   nodeOf(from).delivery.repair.sendNow(from.did, did, kind, body)
-const pageWith = (part: unknown): Uint8Array => pack({ id: '', number: 0, parts: [['items', part]], isLast: true })
+const pageWith = (part: unknown, topic = 'items'): Uint8Array => pack({ id: '', number: 0, parts: [[topic, part]], isLast: true })
+/** The signed member list and key that `member` gives to `asker`. */
+const listFrom = async (asker: Machine, member: Machine) =>
+  (await ask(asker, member)).parts.find(([topic]) => topic === 'circles')?.[1] as Required<SignedEpoch>
+const signReply = (writer: Machine, post: { id: string; author: string }, text: string) =>
+  nodeOf(writer).delivery.sign(writer.did, replyStatement, { key: randomUUID(), post, text, published: 1, public: false })
 
 it('refuses a malformed, oversized or repeated summary by name, as a message and as a request', async () => {
   await using world = await start()
@@ -189,4 +203,136 @@ it('stops uploading at a contact’s daily limit, also across restarts, and resu
     return network.mailedBytes - before > picture.length / 4
   }
   expect([await isUploadedAfter(0), await isUploadedAfter(2 * HOUR), await isUploadedAfter(DAY)]).toEqual([true, false, true])
+})
+
+it('refuses a member list that is passed on with another key, an added member or a changed role', async () => {
+  await using world = await start(4)
+  const [owner, ada, faulty, stranger] = world.machines
+  ada.side = 1
+  const { epoch } = await owner.call('circles.rotate', { circle })
+  await world.settle()
+  const list = await listFrom(faulty, owner)
+  faulty.side = 1
+  const passOn = (changes: object) => codeOf(send(faulty, ada, pageMessage, pageWith({ ...list, ...changes }, 'circles')))
+  const added = { ...list.members.at(-1), id: stranger.did }
+  for (const changes of [
+    { key: randomBytes(32).toString('base64url') },
+    { members: [...list.members, added] },
+    { members: [...list.members, { ...added, state: 'invited' }] },
+    { members: list.members.map((member) => (member.id === faulty.did ? { ...member, role: 'admin' } : member)) },
+  ])
+    expect(await passOn(changes)).toBe('proof-invalid')
+  expect((await ada.call('circles.get', { circle })).epoch).toBe(epoch - 1)
+  await passOn({})
+  expect((await ada.call('circles.get', { circle })).epoch).toBe(epoch)
+})
+
+it('does not take a member list from an earlier membership as the answer to a new invitation', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  const earlier = await listFrom(faulty, owner)
+  await owner.call('circles.remove', { circle, who: ada.did })
+  await world.settle()
+  await owner.call('circles.invite', { circle, who: ada.did })
+  await world.settle()
+  await owner.stop()
+  await ada.call('circles.accept', { circle })
+  await world.settle()
+  const before = await ada.call('circles.get', { circle })
+  await send(faulty, ada, pageMessage, pageWith(earlier, 'circles'))
+  expect(await ada.call('circles.get', { circle })).toEqual(before)
+})
+
+it('shows a member list that a member signs itself as an invitation to another circle, unless its signer is blocked', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  const list = await listFrom(faulty, owner)
+  const { delivery } = nodeOf(faulty)
+  const signed = await delivery.sign(
+    faulty.did,
+    rosterStatement,
+    (await delivery.verify(faulty.did, rosterStatement, list.signed)).body,
+  )
+  async function circlesAfter(action: 'block' | 'unblock'): Promise<string[]> {
+    await ada.call(`people.${action}`, { who: faulty.did })
+    await send(faulty, ada, pageMessage, pageWith({ ...list, signed }, 'circles'))
+    return (await ada.call('circles.list', {})).items.map((one) => `${one.state} ${one.owner.id}`).sort()
+  }
+  expect(await circlesAfter('block')).toEqual([`active ${owner.did}`])
+  expect(await circlesAfter('unblock')).toEqual([`active ${owner.did}`, `invited ${faulty.did}`])
+})
+
+it('does not store a post from before its own membership when a member passes that post on', async () => {
+  await using world = await start(4)
+  const [owner, , faulty, late] = world.machines
+  await world.publish(owner, 'Earlier', toCircle)
+  await world.join(owner, circle, late)
+  await world.follow(late, owner)
+  const [item] = itemsIn(await ask(faulty, owner))
+  await send(faulty, late, pageMessage, pageWith(item))
+  expect(await feedIds(late)).toEqual([])
+})
+
+it('passes on a post’s files to a member, but not to a later member or a removed one', async () => {
+  await using world = await start(4)
+  const [owner, ada, former, late] = world.machines
+  const picture = await inProcessClient(nodeOf(owner), owner.did).upload(
+    'shares.add-picture',
+    {},
+    Readable.from([noisePicture(20)]),
+  )
+  const id = await world.publish(owner, 'Earlier', toCircle, { pictures: [picture] })
+  const { blob = '' } = (await nodeOf(former).delivery.request(former.did, owner.did, postFetch, { id })).package ?? {}
+  const download = (asker: Machine) =>
+    codeOf(nodeOf(asker).delivery.request(asker.did, ada.did, postPiece, { id, blob, offset: 0 }))
+  expect(await download(former)).toBe('none')
+  await world.join(owner, circle, late)
+  await owner.call('circles.remove', { circle, who: former.did })
+  await world.settle()
+  expect([await download(late), await download(former)]).toEqual(['not-found', 'not-found'])
+})
+
+it('refuses a reply that a member sends for another writer, or moves from another post', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  const post = { id: await world.publish(owner, 'First', toCircle), author: owner.did }
+  const other = { ...post, id: await world.publish(owner, 'Second', toCircle) }
+  const asItem = (body: Uint8Array) =>
+    pageWith({ scope: pairScope('replies', faulty.did, owner.did), id: 'new', version: 1, removed: false, body })
+  const byAda = await signReply(ada, post, 'Never sent')
+  expect([
+    await codeOf(send(faulty, owner, pageMessage, asItem(byAda))),
+    await codeOf(send(faulty, ada, memberReplyMessage, { post, proof: await signReply(owner, post, 'Never sent') })),
+    await codeOf(send(faulty, ada, memberReplyMessage, { post, proof: await signReply(faulty, other, 'Elsewhere') })),
+  ]).toEqual(Array(3).fill('proof-invalid'))
+  await send(faulty, owner, pageMessage, asItem(await signReply(faulty, post, 'Genuine')))
+  await world.settle()
+  expect([await replyTexts(owner, post.id), await replyTexts(ada, post.id)]).toEqual([['Genuine'], ['Genuine']])
+})
+
+it('takes a reply’s deletion during catching up from its writer, but not from another member', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  const post = await world.publish(owner, 'Hello', toCircle)
+  const { id } = await ada.call('feed.reply', { id: post, text: 'Mine' })
+  await world.settle()
+  async function repliesAfterDeletionBy(from: Machine): Promise<string[]> {
+    const item = { scope: pairScope('replies', from.did, owner.did), id, version: 2 ** 50, removed: true }
+    await send(from, owner, pageMessage, pageWith({ ...item, body: Buffer.from(`removed ${id}`) }))
+    return await replyTexts(owner, post)
+  }
+  expect([await repliesAfterDeletionBy(faulty), await repliesAfterDeletionBy(ada)]).toEqual([['Mine'], []])
+})
+
+it('refuses an invalid credential for anonymous posts, with which the owner could identify a member', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  await owner.call('circles.edit', { circle, anonymous: true })
+  await world.settle()
+  const recordsOf = (machine: Machine) => nodeOf(machine).context.records(machine.did)
+  const credentialOf = (member: Machine) => recordsOf(member).get(credentials, circle)
+  const [own, other] = [await credentialOf(ada), (await credentialOf(faulty)) ?? expect.unreachable()]
+  const { nonce = '' } = (await recordsOf(owner).get(circles, circle)) ?? {}
+  expect(await codeOf(send(owner, ada, credentialMessage, { ...other, nonce }))).toBe('proof-invalid')
+  expect(await credentialOf(ada)).toEqual(own)
 })

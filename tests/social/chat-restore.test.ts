@@ -1,6 +1,11 @@
 /** Chats after a restore, a crash or a wrong clock, mostly between nodes that are never online together. */
+
 import { expect, it } from 'vitest'
+import { chatRecords } from '../../node-core/social/messages/collections.ts'
+import { joinMessage, rosterStatement } from '../../node-core/social/messages/wire.ts'
 import { restoredMessage } from '../../node-core/social/older-nodes/messages.ts'
+import { pack, pageMessage } from '../../node-core/social/reconcile/messages.ts'
+import { codeOf } from '../kit/error-code.ts'
 import { text } from '../kit/social/messaging.ts'
 import { deliveryAt, setUpFriends, textsAt } from '../kit/social/simulated-chats.ts'
 import { DAY, HOUR } from '../network/simulator/chance.ts'
@@ -72,4 +77,33 @@ it('accepts a statement that is dated ahead, but prefers a plausible contact car
   const statement = await nodeOf(ada).delivery.sign(ada.did, text, 'early')
   expect(await nodeOf(bo).delivery.verify(bo.did, text, statement)).toMatchObject({ from: ada.did, body: 'early' })
   expect((await nodeOf(bo).delivery.contact(bo.did, ada.did))?.bytes).toEqual(before?.bytes)
+})
+
+it('refuses a group’s member list that a member has signed, at a restored owner and at a member who was away', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, group } = world
+  const { context, delivery } = nodeOf(cy)
+  const chat = (await context.records(cy.did).get(chatRecords, group)) ?? expect.unreachable()
+  const forged = { ...chat, revision: chat.revision + 1, members: [...chat.members, { id: di.did, added: chat.revision }] }
+  const part = { id: group, revision: forged.revision, signed: await delivery.sign(cy.did, rosterStatement, forged) }
+  const page = pack({ id: '', number: 0, parts: [['chats', part]], isLast: true })
+  const backup = ada.image()
+  await bo.stop()
+  await world.wait(25 * DAY)
+  world.separate()
+  await bo.start()
+  await ada.restore(backup, world.phraseOf(ada))
+  await world.quiet()
+  for (const { did, side, call } of [ada, bo]) {
+    cy.side = side
+    expect(await codeOf(delivery.repair.sendNow(cy.did, did, pageMessage, page))).toBe('proof-invalid')
+    expect(JSON.stringify(await call('chats.get', { chat: group }))).not.toContain(di.did)
+  }
+})
+
+it('refuses a request to join a group at a member who is not its owner', async () => {
+  await using world = await start()
+  const { bo, cy, group } = world
+  const body = { chat: group, keyPackage: new Uint8Array(100) }
+  expect(await codeOf(nodeOf(cy).delivery.repair.sendNow(cy.did, bo.did, joinMessage, body))).toBe('forbidden')
 })

@@ -362,6 +362,18 @@ describe('threads on other servers', () => {
     home.received.length = 0
   })
 
+  it('get no forwarded reply that names hidden recipients', async () => {
+    const { url } = await share(node, 'Blind copies')
+    const hidden = `${away.origin}/users/hidden`
+    const reply = (fields = {}) => stranger.note('Public', { inReplyTo: url, ...fields })
+    await stranger.send(node, stranger.activity('Create', reply({ bcc: hidden })))
+    await stranger.send(node, stranger.activity('Create', reply(), { bto: hidden }))
+    await settled(node)
+    expect(await repliesTo('Blind copies')).toHaveLength(2)
+    expect(home.requests.filter(({ body }) => body.includes(hidden))).toEqual([])
+    home.received.length = 0
+  })
+
   it('get a quote’s approval once its author, and nobody else, has answered the QuoteRequest', async () => {
     const note = colleague.note('Quotable', {
       url: `${home.origin}/@colleague/1`,
@@ -373,6 +385,7 @@ describe('threads on other servers', () => {
     expect(request).toMatchObject({ object: note.id, instrument: { id: url, quote: note.id } })
     const result = `${colleague.id}/approvals/1`
     expect(await author.send(node, author.activity('Accept', request, { result }))).toBe(403)
+    expect(await colleague.send(node, colleague.activity('Accept', request, { result: `${away.origin}/approvals/1` }))).toBe(403)
     expect(await colleague.send(node, colleague.activity('Accept', request.id, { result }))).toBe(202)
     expect((await next(home, 'Update')).object).toMatchObject({ id: url, quoteAuthorization: result })
     expect((await getJson(url)).quoteAuthorization).toBe(result)

@@ -194,3 +194,11 @@ it('accepts an ActivityPub QuoteRequest for a post only if the post’s permissi
   await node.call('shares.revoke', { share: id })
   expect((await fetch(answer.result)).status).toBe(404)
 })
+
+it('answers 403 to a QuoteRequest from a blocked person', async () => {
+  const quoter = away.actor('blocked-quoter')
+  const { id } = await node.call('shares.create', { comment: 'Quotable', policy: { public: true, permissions: { quote: true } } })
+  await node.call('people.block', { who: quoter.address })
+  const request = quoter.activity('QuoteRequest', `${me}/posts/${id}`, { instrument: quoter.note('Look').id })
+  expect(await quoter.send(node, request)).toBe(403)
+})

@@ -234,8 +234,11 @@ describe('account migration', () => {
     await follow(alice, server, old)
     expect(await old.send(alice, old.activity('Move', old.id, { target: unrelated.id }))).toBe(403)
     moved.document.alsoKnownAs = [old.id]
+    expect(await old.send(alice, old.activity('Move', unrelated.id, { target: moved.id }))).toBe(403)
+    await alice.call('people.mute', { who: old.id })
     await send(old, 'Move', old.id, { target: moved.id })
     expect((await next(server, 'Follow')).object).toBe(moved.id)
+    expect((await alice.call('people.list', { relation: 'muted' })).items.map(({ id }) => id)).toContain(moved.id)
   })
 
   it('sends followers a Move to a new actor URL with the same DID when the node’s public URL changes', async () => {

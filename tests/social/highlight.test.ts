@@ -70,6 +70,13 @@ it('asks for consent again when the highlight changes', async () => {
   expect((await bo.call('consents.list', {})).items).toMatchObject([{ answer: null, highlight: { text: '- Bake it.' } }])
 })
 
+it('takes no consent for a request that has changed since it was read', async () => {
+  const id = await share({ stakeholders: [bo.address] })
+  const { terms } = (await bo.call('consents.list', {})).items.find((request) => request.id === id) ?? expect.unreachable()
+  await edited(id, { highlight: 'Bake it.' })
+  await expect(bo.call('consents.answer', { share: id, answer: 'granted', terms })).rejects.toMatchObject({ code: 'conflict' })
+})
+
 it.each([{ warning: 'Food' }, { policy: { ...toCircle, maxViews: 1 } }])('shows no highlight with %j', async (more) => {
   const id = await share(more)
   expect(JSON.stringify(await cardAt(id))).not.toMatch(/coarse|starter|flour/)

@@ -47,6 +47,22 @@ it('makes a friend and member of someone who returns after 160 days, when the in
   expect([...ada.errors, ...di.errors]).toEqual([])
 })
 
+it('adds no member to a circle when a blocked person uses its invite by mail', async () => {
+  await using world = startComputerWorld()
+  const { add, start, visit, quit, wait } = world
+  const [ada, di] = [add('ada'), add('di')]
+  await start(ada, di)
+  const invite = await inviteToCircle(ada, di)
+  await wait(1000)
+  const { circle, link } = await invite()
+  await ada.call('people.block', { who: di.did })
+  await quit(ada)
+  await visit(di, () => accept(world, di, link))
+  await visit(ada, async () => {
+    expect(await ada.call('circles.get', { circle })).toMatchObject({ members: [{ person: { id: ada.did } }], openLinks: 1 })
+  })
+})
+
 it.for([
   ['a friend and member', false, joined],
   ['neither of someone who was removed since', true, { circles: [], invite: 'waiting' }],

@@ -33,6 +33,7 @@ it('erases a chat message’s text, its edits and its quote in a reply when the 
 
   await ada.call('chats.delete-message', { chat, message, everyone: true })
   await expect.poll(() => seenBy(bo, message), soon).toMatchObject({ text: '', deleted: true })
+  await expect(ada.call('chats.edit', { chat, message, text: 'The harbour' })).rejects.toMatchObject({ code: 'bad-request' })
   expect((await seenBy(bo, id))?.reply).toEqual({ id: message, from: null, text: '' })
   for (const node of [ada, bo]) expect(await stored(node)).not.toMatch(/harbour|lighthouse/)
   expect((await bo.call('chats.get', { chat })).unread).toBe(0)

@@ -1,9 +1,11 @@
 /** Direct and group messages between three nodes. The tests of each block build on each other. */
+
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { messageRecords } from '../../node-core/social/messages/collections.ts'
+import { phoneChatMessage } from '../../node-core/social/messages/index.ts'
 import * as mls from '../../node-core/social/messages/mls.ts'
 import { createSessions } from '../../node-core/social/messages/sessions.ts'
 import { dataMessage, joinMessage, pieceRequest, updateMessage } from '../../node-core/social/messages/wire.ts'
@@ -153,6 +155,17 @@ describe('a direct chat', () => {
     expect(shared).not.toContain('ada@mail')
   })
 
+  it('sends no library item that differs from its preview', async () => {
+    const { id } = await ada.call('library.capture', { text: 'Never previewed' })
+    const { digest } = await ada.call('shares.preview', { comment: 'Previewed' })
+    await expect(ada.call('chats.send', { chat, share: { items: [id] }, digest })).rejects.toMatchObject({ code: 'conflict' })
+  })
+
+  it('refuses a message that a VIVIM account sends as if from a phone, which would skip the message request', async () => {
+    await cy.delivery.resolve(cy.did, bo.address)
+    expect(await cy.refusal(phoneChatMessage, { key: 'one', text: 'Unasked', files: [] }, bo.did)).toBe('forbidden')
+  })
+
   it('shows both people the same safety number (key fingerprint), which differs for another pair of people', async () => {
     const { number } = await ada.call('safety-numbers.get', { person: bo.did })
     expect(number).toMatch(/^\d{5}( \d{5}){11}$/)
@@ -162,12 +175,16 @@ describe('a direct chat', () => {
 
   it('deletes the encryption state of a declined message request, and shows no request from a blocked person', async () => {
     const { id } = await cy.call('chats.open', { who: bo.address })
-    await cy.say(id, 'buy this')
+    const { blob } = await cy.client().upload('chats.upload', {}, Readable.from([Buffer.from('an offer')]))
+    const { id: message } = await cy.call('chats.send', { chat: id, text: 'buy this', files: [{ blob, name: 'offer.txt' }] })
     await bo.sees(id, 'buy this')
+    await expect(bo.client().download('chats.file', { chat: id, message, index: 0 })).rejects.toMatchObject({ code: 'forbidden' })
     await settled(bo, cy)
     await bo.call('chats.delete', { chat: id })
     expect(await sessionOf(bo, id)).toBeUndefined()
     await bo.call('people.block', { who: cy.did })
+    const withBlocked = { name: 'Unwanted', members: [cy.did] }
+    await expect(bo.call('chats.create', withBlocked)).rejects.toMatchObject({ code: 'forbidden' })
     await cy.say(id, 'really')
     await settled(bo, cy)
     expect(await bo.call('chats.unread', {})).toMatchObject({ requests: 0 })

@@ -1,10 +1,22 @@
 /** The requests of release 0.2.0, with a member whose node sends altered, false or forbidden things. */
+
 import { decode, encode } from '@ipld/dag-cbor'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
-import { compareRequest, fetchRequest, rosterRequest } from '../../node-core/social/older-nodes/messages.ts'
+import { circleUpdate } from '../../node-core/social/circles/messages.ts'
+import { circles, epochKeys, epochName } from '../../node-core/social/circles/store.ts'
+import {
+  chatRosterRequest,
+  circleRefresh,
+  compareRequest,
+  fetchRequest,
+  keyOffered,
+  keyWanted,
+  rosterRequest,
+} from '../../node-core/social/older-nodes/messages.ts'
 import { marksRequest } from '../../node-core/social/reconcile/messages.ts'
+import { codeOf } from '../kit/error-code.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
 import { feedIds } from '../kit/social/feed.ts'
 import type { Machine } from '../network/simulator/machine.ts'
@@ -130,4 +142,45 @@ it('refuses a removed circle member’s requests for earlier posts and for the m
   await expect(nodeOf(faulty).delivery.request(faulty.did, ada.did, rosterRequest, { circle })).rejects.toMatchObject(refused)
   const summary = await nodeOf(faulty).delivery.request(faulty.did, ada.did, marksRequest, { digest: '', isAnswer: true })
   expect(JSON.stringify(summary)).not.toContain(circle)
+})
+
+it('gives a circle’s keys to a member, no earlier key to a later member, and none to a removed member or a stranger', async () => {
+  await using world = await start(4)
+  const [owner, ada, former, late] = world.machines
+  const records = nodeOf(owner).context.records(owner.did)
+  async function currentEpoch() {
+    const { id = '' } = (await records.get(circles, circle))?.epoch ?? {}
+    return { id, key: (await records.get(epochKeys, epochName(circle, id)))?.key }
+  }
+  const first = await currentEpoch()
+  /** Asks a member for the first key, and the owner for an update. */
+  async function keysFor(asker: Machine): Promise<Set<string>> {
+    const keys = new Set<string>()
+    const { delivery } = nodeOf(asker)
+    delivery.on(keyOffered, ({ body }) => void keys.add(body.key))
+    delivery.on(circleUpdate, ({ body }) => void keys.add(body.key))
+    await codeOf(delivery.repair.sendNow(asker.did, ada.did, keyWanted, { circle, epoch: first.id }))
+    await codeOf(delivery.repair.sendNow(asker.did, owner.did, circleRefresh, { circle }))
+    await world.settle()
+    return keys
+  }
+  expect((await keysFor(late)).size).toBe(0)
+  await world.join(owner, circle, late)
+  const second = await currentEpoch()
+  expect(await keysFor(former)).toEqual(new Set([first.key, second.key]))
+  expect(await keysFor(late)).toEqual(new Set([second.key]))
+  await owner.call('circles.remove', { circle, who: former.did })
+  await world.settle()
+  expect((await keysFor(former)).size).toBe(0)
+})
+
+it('returns a group chat’s signed member list only to the group’s owner', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  for (const member of [ada, faulty]) await world.follow(member, owner)
+  const { id: chat } = await owner.call('chats.create', { name: 'Trip', members: [ada.did, faulty.did] })
+  await world.settle()
+  const ask = (asker: Machine) => nodeOf(asker).delivery.request(asker.did, ada.did, chatRosterRequest, { chat })
+  expect(await ask(owner)).toBeInstanceOf(Uint8Array)
+  expect(await codeOf(ask(faulty))).toBe('not-a-member')
 })

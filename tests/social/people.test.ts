@@ -3,7 +3,13 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { afterAll, expect, it, vi } from 'vitest'
 import { ownProfile, SELF } from '../../node-core/social/people/collections.ts'
-import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/social/people/index.ts'
+import {
+  acceptMessage,
+  followMessage,
+  moveMessage,
+  profileMessage,
+  unfollowMessage,
+} from '../../node-core/social/people/index.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/social/feed.ts'
 
@@ -107,6 +113,11 @@ it('delivers posts to a would-be follower only after the user accepts the follow
   await answerRequest(alice, 'accept')
   const id = await publish(alice, 'welcome')
   expect(await feedIds(bob)).toContain(id)
+})
+
+it('does not follow the target of a move that a followed VIVIM account announces', async () => {
+  await send(alice, bob, moveMessage, { target: `${alice.url}/users/other` })
+  expect((await bob.call('people.list', { relation: 'following' })).items).toMatchObject([{ id: alice.did }])
 })
 
 it('hides a muted person’s posts from the feed until that person is unmuted', async () => {

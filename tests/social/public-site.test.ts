@@ -214,5 +214,7 @@ describe('circles', () => {
     await alice.call('circles.set-role', { circle, who: carol.did, role: 'admin' })
     expect([await add(dave), await add(carol), await add(carol)]).toEqual([401, 202, 409])
     expect(JSON.stringify(await alice.call('circles.get', { circle }))).toContain(dave.did)
+    await alice.call('circles.remove', { circle, who: carol.did })
+    expect(await add(carol)).toBe(404)
   })
 })

@@ -1,8 +1,10 @@
 /** The audience of shares and circles after their author's restore. */
+
 import { expect, it } from 'vitest'
 import { fetchRequest } from '../../node-core/social/older-nodes/messages.ts'
 import { pairScope } from '../../node-core/social/reconcile/index.ts'
 import { pack, pageRequest } from '../../node-core/social/reconcile/messages.ts'
+import { feedIds } from '../kit/social/feed.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
 it('does not add a non-recipient to a share’s audience when they return a copy to an author restored from a backup', async () => {
@@ -23,6 +25,45 @@ it('does not add a non-recipient to a share’s audience when they return a copy
   await ada.call('reconcile.run', {})
   expect((await ada.call('shares.get', { share })).policy.people).toEqual([bo.did])
   expect((await ada.call('reconcile.status', {})).problems).toMatchObject([{ error: 'proof-invalid', person: { id: cy.did } }])
+})
+
+it.each(['a person', 'the public'])('keeps a share from %s whom the author removed after the backup', async (removed) => {
+  await using world = await startTrio()
+  const { ada, bo, cy, wait, phrase } = world
+  const policy = removed === 'a person' ? { people: [bo.did, cy.did] } : { public: true }
+  const { id: share } = await ada.call('shares.create', { comment: 'Hello', policy })
+  await wait(1000)
+  const backup = ada.image()
+  await wait(1000)
+  await ada.call('shares.edit', { share, policy: { public: false, people: [bo.did] } })
+  await wait(1000)
+  // Only the removed reader can tell the author now.
+  await bo.stop()
+  await ada.restore(backup, phrase)
+  await wait(1000)
+  await ada.call('reconcile.run', {})
+  await wait(1000)
+  expect((await ada.call('shares.view-as', { share, who: cy.did })).decisions.view.allowed).toBe(false)
+  expect(await feedIds(cy)).toEqual([])
+})
+
+it('does not bring back a share that the restored author has revoked when a reader returns a later edition', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy, wait, phrase } = world
+  const { id: share } = await ada.call('shares.create', { comment: 'Hello', policy: { people: [bo.did] } })
+  await wait(1000)
+  const backup = ada.image()
+  await wait(1000)
+  await ada.call('shares.edit', { share, comment: 'Hello, both', policy: { people: [bo.did, cy.did] } })
+  await wait(1000)
+  expect(await feedIds(cy)).toEqual([share])
+  for (const reader of [bo, cy]) await reader.stop()
+  await ada.restore(backup, phrase)
+  await ada.call('shares.revoke', { share })
+  await cy.start()
+  await ada.call('reconcile.run', {})
+  await wait(1000)
+  expect([await feedIds(ada), await feedIds(cy)]).toEqual([[], []])
 })
 
 it('makes a post that is public in a restored backup private again when a circle member returns the later version', async () => {

@@ -66,6 +66,17 @@ it('names the error of an altered, forged, encrypted, plain or revoked file, and
   expect([await feedIds(cy), (await cy.call('people.list', { relation: 'following' })).items]).toEqual([[], []])
 })
 
+it('refuses a file from a contact when the author’s signed statement is about another post', async () => {
+  const [{ html, invite }, other] = [await invited(), await invited()]
+  const genuine = readShareFile(html)
+  const { chain } = await createCredentials(ada.context)(ada.did)
+  if (!genuine?.post || !chain) throw new Error('expected a file with a post, and a signer')
+  const signer = { ...chain, account: ada.did, key: ada.context.accountOf(ada.did).deviceKey }
+  const post = { ...genuine.post, statement: readShareFile(other.html)?.post?.statement ?? '' }
+  const forged = await writeShareFile(genuine, { language: 'en', signer, invite: invite.link, post })
+  await expect(open(bo, forged)).rejects.toMatchObject({ code: 'file-altered' })
+})
+
 it('removes a file’s post on learning that the share was revoked before the invite was used', async () => {
   const { id, html } = await invited()
   await ada.call('shares.revoke', { share: id })
