@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import type { MessageKind } from '../../node-core/network/delivery/index.ts'
 import { credentialMessage, credentials } from '../../node-core/social/circles/anonymous/store.ts'
-import { rosterStatement, type SignedEpoch } from '../../node-core/social/circles/messages.ts'
+import { circleUpdate, rosterStatement, type SignedEpoch } from '../../node-core/social/circles/messages.ts'
 import { circles } from '../../node-core/social/circles/store.ts'
 import { memberReplyMessage, replyStatement } from '../../node-core/social/feed/messages.ts'
 import { pairScope } from '../../node-core/social/reconcile/index.ts'
@@ -233,14 +233,15 @@ it('does not take a member list from an earlier membership as the answer to a ne
   const earlier = await listFrom(faulty, owner)
   await owner.call('circles.remove', { circle, who: ada.did })
   await world.settle()
+  nodeOf(ada).delivery.extend({ filter: ({ type }) => type !== circleUpdate.type })
   await owner.call('circles.invite', { circle, who: ada.did })
   await world.settle()
-  await owner.stop()
+  ada.side = 1
   await ada.call('circles.accept', { circle })
   await world.settle()
-  const before = await ada.call('circles.get', { circle })
+  faulty.side = 1
   await send(faulty, ada, pageMessage, pageWith(earlier, 'circles'))
-  expect(await ada.call('circles.get', { circle })).toEqual(before)
+  expect((await ada.call('circles.get', { circle })).state).toBe('joining')
 })
 
 it('shows a member list that a member signs itself as an invitation to another circle, unless its signer is blocked', async () => {

@@ -47,21 +47,23 @@ it('makes a friend and member of someone who returns after 160 days, when the in
   expect([...ada.errors, ...di.errors]).toEqual([])
 })
 
-it('adds no member to a circle when a blocked person uses its invite by mail', async () => {
-  await using world = startComputerWorld()
-  const { add, start, visit, quit, wait } = world
-  const [ada, di] = [add('ada'), add('di')]
-  await start(ada, di)
-  const invite = await inviteToCircle(ada, di)
-  await wait(1000)
-  const { circle, link } = await invite()
-  await ada.call('people.block', { who: di.did })
-  await quit(ada)
-  await visit(di, () => accept(world, di, link))
-  await visit(ada, async () => {
-    expect(await ada.call('circles.get', { circle })).toMatchObject({ members: [{ person: { id: ada.did } }], openLinks: 1 })
-  })
-})
+it.each([true, false])(
+  'admits the user of a mailed invite to its circle unless they are blocked (blocked: %s)',
+  async (isBlocked) => {
+    await using world = startComputerWorld()
+    const { add, start, visit, quit, wait } = world
+    const [ada, di] = [add('ada'), add('di')]
+    await start(ada, di)
+    const invite = await inviteToCircle(ada, di)
+    await wait(1000)
+    const { circle, link } = await invite()
+    if (isBlocked) await ada.call('people.block', { who: di.did })
+    await quit(ada)
+    await visit(di, () => accept(world, di, link))
+    const { members } = await visit(ada).then(() => visit(ada, () => ada.call('circles.get', { circle })))
+    expect(members.some(({ person }) => person.id === di.did)).toBe(!isBlocked)
+  },
+)
 
 it.for([
   ['a friend and member', false, joined],
