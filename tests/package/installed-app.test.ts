@@ -1,4 +1,5 @@
 /** What `npm start` counts as installed, and how it gets Electron on Windows. `tests/desktop/installed-app.test.ts` installs the app. */
+
 import { execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
@@ -7,6 +8,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import { finished } from 'node:stream/promises'
 import { promisify } from 'node:util'
 import { createPackage } from '@electron/asar'
 import { expect, it, onTestFinished } from 'vitest'
@@ -32,7 +34,9 @@ function newUser() {
   const variables = { HOME: home, USERPROFILE: home, XDG_DATA_DIRS: join(home, 'system') }
   async function install(platform: NodeJS.Platform, manifest: object): Promise<string> {
     const { folder, resources } = installPlace(variables, platform)
-    await createPackage(dirname(put('source/package.json', JSON.stringify(manifest))), join(folder, resources, 'app.asar'))
+    const source = dirname(put('source/package.json', JSON.stringify(manifest)))
+    // The library returns its stream before the file is written.
+    await finished(await createPackage(source, join(folder, resources, 'app.asar')))
     return folder
   }
   return { home, put, variables, install }
