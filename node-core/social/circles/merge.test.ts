@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { merging } from '../../../tests/kit/store/conflicts.ts'
+import { mergedBothWays, merging } from '../../../tests/kit/store/conflicts.ts'
 import type { Did } from '../../contract/ids.ts'
+import { posts } from './anonymous/store.ts'
 import { circleRule } from './merge.ts'
 import type { Member, StoredCircle } from './rules.ts'
 
@@ -122,4 +123,10 @@ describe('roles', () => {
 it('keeps a member whom only one computer added', () => {
   const larger = { ...first, members: [owner, member, { ...member, id: cy }] }
   expectInBothOrders(first, first, larger, larger)
+})
+
+it('keeps an anonymous post deleted when another computer has stored its text', () => {
+  const post = { id: 'post', circle: 'circle', time: 1, text: 'Regretted' }
+  const deleted = { ...post, text: null }
+  expect(mergedBothWays(posts, post, deleted)).toEqual([deleted, deleted])
 })

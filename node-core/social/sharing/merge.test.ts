@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { merging } from '../../../tests/kit/store/conflicts.ts'
+import { mergedBothWays, merging } from '../../../tests/kit/store/conflicts.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions } from '../../contract/social/policy.ts'
 import { shareRule } from './merge.ts'
+import { consentHistories } from './store.ts'
 import type { Snapshot, StoredShare } from './stored-share.ts'
 
 const [ada, bo, cy] = ['ada', 'bo', 'cy'] as [Did, Did, Did]
@@ -127,4 +128,12 @@ it('keeps each circle’s earliest epoch, so that later members stay out', () =>
 it('asks everyone whose consent either version needs, once', () => {
   const asking = (...ids: Did[]) => ({ ...first, stakeholders: ids.map((id) => ({ id, reason: 'quoted' })) }) as StoredShare
   expect(merge(first, asking(ada, bo), asking(bo, cy))).toEqual(asking(ada, bo, cy))
+})
+
+it('keeps a withdrawal of consent that only one computer received', () => {
+  const answer = (answer: 'granted' | 'withdrawn', time: number) => ({ answer, time, terms: '', statement: new Uint8Array() })
+  const [granted, withdrawn] = [answer('granted', 1), answer('withdrawn', 2)]
+  const without = { share: 'share', from: bo, answers: [granted] }
+  const withIt = { ...without, answers: [granted, withdrawn] }
+  expect(mergedBothWays(consentHistories, without, withIt)).toEqual([withIt, withIt])
 })

@@ -1,6 +1,6 @@
 /** Applies a merge rule without a store. */
 import { changedBy, withChangedFields } from '../../../node-core/base/records/history.ts'
-import type { TrackingRule } from '../../../node-core/base/records/merge.ts'
+import type { MergeRule, TrackingRule } from '../../../node-core/base/records/merge.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 
 /**
@@ -15,3 +15,9 @@ export const merging =
     const [first, second] = [historyOf('laptop', older), historyOf('desktop', newer)]
     return rule.combine(older, newer, { account, changedBy: (field) => changedBy(first, second, field) })
   }
+
+/** For a rule that is a plain function: the results with each version as the newer one. */
+export function mergedBothWays<T>({ merge }: { merge: MergeRule<T> }, a: T, b: T): unknown[] {
+  if (typeof merge !== 'function') throw new TypeError('expected a function as the merge rule')
+  return [merge(a, b), merge(b, a)]
+}
