@@ -1,31 +1,22 @@
 /** Things that wait for the user's answer, such as invitations. Those from strangers stay out of the log until answered. */
 
-import { createCache, createSharedCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection } from '../../base/records/index.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { People } from '../people/index.ts'
+import { createWithdrawals, type Withdrawals } from './withdrawals.ts'
 
 const limits = { items: 100, bytes: 4 * 1024 * 1024, age: 30 * DAY }
-const withdrawalLimits = { items: 1000, bytes: Infinity }
-
-/** The version that a message names, and when its sender wrote it. */
-interface Stamp {
-  version: number
-  time: number
-}
 
 /** To record an answer, write the offer to its collection: a record hides the cached copy. */
-export interface Offers<T> {
+export interface Offers<T> extends Withdrawals {
   get(account: Did, id: string): Promise<T | undefined>
   put(account: Did, offer: T): Promise<void>
   delete(account: Did, id: string): Promise<void>
   all(account: Did): Promise<T[]>
-  /** A withdrawal can arrive over a direct connection while its offer still waits in a mailbox. */
-  noteWithdrawal(account: Did, id: string, withdrawal: Stamp): Promise<void>
-  isWithdrawn(account: Did, id: string, offer: Stamp): Promise<boolean>
 }
 
 export function createOffers<T extends { id: string; from: string; time: number }>(
@@ -41,24 +32,8 @@ export function createOffers<T extends { id: string; from: string; time: number 
     time: ({ time }) => time,
     limits: () => limits,
   })
-  // All kinds of offer share it, because their ids cannot collide.
-  const withdrawals = createCache<Stamp>(context, {
-    name: 'offers.withdrawn',
-    source: 'none',
-    subject: 'none',
-    time: () => context.clock.now(),
-    limits: () => withdrawalLimits,
-  })
-  async function isWithdrawn(account: Did, id: string, { version, time }: Stamp): Promise<boolean> {
-    const withdrawal = await withdrawals.get(account, id)
-    // A restored sender may use a version again, and a sender's clock may go back. So neither comparison suffices alone.
-    return withdrawal !== undefined && version <= withdrawal.version && time <= withdrawal.time
-  }
   return {
-    isWithdrawn,
-    async noteWithdrawal(account, id, withdrawal) {
-      if (!(await isWithdrawn(account, id, withdrawal))) await withdrawals.put(account, id, withdrawal)
-    },
+    ...createWithdrawals(context),
     get: async (account, id) => (await context.records(account).get(collection, id)) ?? cache.get(account, id),
     async put(account, offer) {
       const trusted = await people.isTrusted(account, offer.from)
