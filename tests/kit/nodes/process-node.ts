@@ -1,4 +1,5 @@
 /** A user with a profile on a machine's node, of any version. The local socket is reachable from outside a network namespace. */
+
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { buffer } from 'node:stream/consumers'
@@ -10,6 +11,7 @@ import type { Settings } from '../../../node-core/config/config.ts'
 import { type Api, api } from '../../../node-core/contract/api/index.ts'
 import { toRequest } from '../../../node-core/contract/http/request.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
+import { freePort } from '../../../resources/cluster/service.ts'
 import type { Machine } from './machine.ts'
 import { socketOf } from './socket-path.ts'
 
@@ -40,7 +42,9 @@ export async function userOn(
     : async (name, input) => JSON.parse((await send(name, input)).toString())
 
   if (settings) await changeSettings(machine.data, settings)
-  let serving = await machine.serve(flags)
+  // While the node is stopped, an outgoing connection could take a port that the system had chosen for it.
+  const needsPort = flags.includes(LOOPBACK_PEERS) && !flags.includes('--port')
+  let serving = await machine.serve(needsPort ? [...flags, '--port', String(await freePort())] : flags)
   const { origin, host, port } = new URL(serving.origin)
   const did = (await call('profile.set', { handle })).id as Did
   return {
