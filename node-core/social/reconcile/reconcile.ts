@@ -145,6 +145,8 @@ export function createReconcile(
     sending.run(`unreadable ${account} ${peer} ${time}`, async () => {
       const isKnown = (await delivery.repair.contactIds(account)).includes(peer) || (await isPeer(account, peer))
       if (!isKnown && !(recovery.isJustRestored(account) && isAllowed(account, peer))) return
+      // The envelope stays in the mailbox while another computer may have its key, and is reported at each attempt.
+      if (time <= ((await asking.questions(account)).get(peer)?.unreadable?.time ?? 0)) return
       await asking.ask(account, peer, { unreadable: time })
       afterCollecting(account, `unasked ${peer}`, BATCH_MS, async () => {
         for (const topic of isAllowed(account, peer) ? await topicsFor(account, peer) : [])
