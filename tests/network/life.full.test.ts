@@ -12,7 +12,7 @@ afterAll(() => prepared[Symbol.dispose]())
 
 /** A new root key, a stolen laptop, conflicting changes and a roll-back. */
 const USUAL = [1, 3, 5, 6]
-/** These found faults: events with a wrong date that blocked mail, and a false “needs update”. */
+/** These found faults: events with a wrong date that blocked mail, receipts that never counted, and a false “needs update”. */
 const REGRESSIONS = [8, 13, 59]
 it.each([...USUAL, ...REGRESSIONS, ...Array.from({ length: sized(0, 55) }, (_, n) => 100 + n)])(
   'loses nothing and opens nothing in one account’s life (DELIVERY_SEED=%i)',

@@ -118,7 +118,7 @@ it.each(['the owner', 'a member'])('holds a group message after an absence, unti
   expect(await visit(cy, () => textsAt(cy, group))).toEqual([])
 })
 
-it('ends a restored owner’s hold after 30 days despite an absence, and takes back a post from a friend who answers after two months', async () => {
+it('ends a restored owner’s hold 30 days after an absence, and takes back a post from a friend who answers after three months', async () => {
   await using world = await start()
   const { ada, bo, visit } = world
   const restore = await world.backUp(ada)
@@ -126,9 +126,12 @@ it('ends a restored owner’s hold after 30 days despite an absence, and takes b
   await visit(bo)
   await restore()
   await visit(ada)
-  await world.wait(25 * DAY)
-  expect(await visit(ada, () => heldAt(ada))).toHaveLength(2)
-  await world.wait(6 * DAY)
+  // The first pause is long enough for the members' answers to expire unread.
+  for (const days of [25, 14, 15]) {
+    await world.wait(days * DAY)
+    expect(await visit(ada, () => heldAt(ada))).toHaveLength(2)
+  }
+  await world.wait(2 * DAY)
   expect(await visit(ada, () => heldAt(ada))).toEqual([])
   await world.wait(31 * DAY)
   await visit(ada)
