@@ -7,7 +7,10 @@ export type OtherComputer = Output<(typeof computers)['computers.list']>['items'
 /** The account's other computers that share its mailboxes. */
 export const useOtherComputers = (): readonly OtherComputer[] => useRead(computers['computers.list'], {}).data?.items ?? []
 
-/** What this computer and `device` lack together: null while that is not known, and undefined unless it is another computer. */
+/**
+ * The number of library parts and files still to copy between this computer and `device`.
+ * It is null while unknown, and undefined unless `device` is another computer.
+ */
 export const useMissingOn = (device: string): number | null | undefined =>
   useRead(computers['computers.list'], {}).data?.copies?.find(({ id }) => id === device)?.missing
 

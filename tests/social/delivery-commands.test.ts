@@ -15,6 +15,7 @@ import { readConfig } from '../../node-core/config/config.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
+import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
 const { prepared: circle, start } = await prepareWorld(({ circleOf, machines: [ada, bo, cy] }) =>
@@ -72,6 +73,17 @@ it('prints a pending message’s type as “circle post” in “vivim delivery�
   await world.publish(ada, 'Hello', { circles: [circle] })
   expect(await vivim(ada, 'delivery')).toMatch(/^pending .* {2}circle post {2}bo /m)
   expect(JSON.parse(await vivim(ada, 'delivery', '--json')).items).toMatchObject([{ type: 'post.group' }])
+})
+
+it('names in “vivim share list” a recipient whom half a year of silence left without forward secrecy', async () => {
+  await using world = await start()
+  const [ada, bo] = world.machines
+  await world.publish(ada, 'Early', { people: [bo.did] })
+  expect(await vivim(ada, 'share', 'list')).not.toContain('forward secrecy')
+  await bo.stop()
+  await world.wait(215 * DAY)
+  await world.publish(ada, 'Late', { people: [bo.did] })
+  expect(await vivim(ada, 'share', 'list')).toMatch(/Late\n.*\n {2}Sent without forward secrecy to bo\.\n/)
 })
 
 it('prints “Not told yet” with an offline recipient’s name in “vivim share revoke”, until the revocation arrives', async () => {

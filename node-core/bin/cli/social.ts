@@ -22,6 +22,7 @@ export const oneOf = (values: readonly string[]): Validator => ({
   accepts: (text) => values.includes(text),
 })
 export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
+export const namesOf = (people: readonly Pick<Person, 'name'>[]): string => oneLine(people.map(({ name }) => name).join(', '))
 
 const undelivered = {
   waiting: 'waiting for',
@@ -32,7 +33,7 @@ const undelivered = {
 /** For example: “delivered to 1 of 3; waiting for Bo, Cy”. */
 export function describeDelivery({ total, delivered, outstanding }: DeliveryState): string {
   const lacking = [...Map.groupBy(outstanding, ({ state, overdue }) => (overdue ? 'overdue' : state))].map(
-    ([state, some]) => `${undelivered[state]} ${oneLine(some.map(({ person }) => person.name).join(', '))}`,
+    ([state, some]) => `${undelivered[state]} ${namesOf(some.map(({ person }) => person))}`,
   )
   const unlisted = total - delivered - outstanding.length
   return [

@@ -1,10 +1,12 @@
 /** Revokes shares, and says what is not confirmed yet. */
+
 import { setTimeout } from 'node:timers/promises'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
-import { number, oneLine } from '../format.ts'
+import { number } from '../format.ts'
+import { namesOf } from '../social.ts'
 import { awaitsDeletion } from './link.ts'
 
 const CONFIRMATION_POLLS = 10
@@ -27,7 +29,7 @@ export async function revokeShares({ signal }: Context, node: NodeClient, shares
 
 export function describeNotTold({ total, people }: NonNullable<Share['notTold']>): string {
   const more = total > people.length ? ` and ${number(total - people.length)} more` : ''
-  return `Not told yet: ${oneLine(people.map(({ name }) => name).join(', '))}${more}`
+  return `Not told yet: ${namesOf(people)}${more}`
 }
 
 /** First gives recipients who are online a moment to confirm. */
