@@ -1,4 +1,4 @@
-/** Assembles delivery, and holds the node's network settings and extension points. */
+/** Assembles delivery, and holds its extension points. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { assertAllIndexed } from '../../base/records/index.ts'
@@ -28,6 +28,7 @@ import { createInbox } from './inbox.ts'
 import { createLastHeard } from './last-heard.ts'
 import { cardChanged, createMaintenance } from './maintenance.ts'
 import { createDeliveryMetrics } from './metrics.ts'
+import { createNetworkAccess } from './network-access.ts'
 import { remoteError } from './outbound/failures.ts'
 import { createGroupCheck } from './outbound/group-check.ts'
 import { httpsTransport } from './outbound/https.ts'
@@ -45,7 +46,7 @@ import { createRenewals } from './renewals.ts'
 import { createRepair } from './repair.ts'
 import { createRevocationNotices } from './revocation-notices.ts'
 import { deliveryRoutes } from './routes.ts'
-import type { Bridge, Carrier, Delivery, Extension, Filter, NetworkMode, Resolver, Transport, TransportHost } from './types.ts'
+import type { Bridge, Carrier, Delivery, Extension, Filter, Resolver, Transport, TransportHost } from './types.ts'
 import { verifyGrants } from './wire/card.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 import { createWitness } from './witness.ts'
@@ -97,15 +98,7 @@ export async function createDelivery(
   const unreadableListeners: Parameters<Delivery['onUnreadable']>[0][] = []
   const networkListeners: (() => void)[] = []
   const groups = createGroupCheck()
-  let mode: NetworkMode = config.network ?? 'off'
 
-  const enabled = (): boolean =>
-    mode !== 'off' || ((identities.anyActive() || config.databaseUrl !== undefined) && publicUrl() !== undefined)
-  function permit({ host }: URL): void {
-    if (!enabled()) throw new VivimError(publicUrl() ? 'profile-needed' : 'network-off')
-    if (!allowsHost(host)) throw new VivimError('domain-blocked')
-  }
-  const allowsHost = (host: string): boolean => domains.allows(host) || host === URL.parse(publicUrl() ?? '')?.host
   const localCard = async (who: Did): Promise<Uint8Array | undefined> =>
     enabled() && (await identities.canSign(who)) ? (await identities.signer(who)).card.bytes : undefined
   function extend(extension: Extension): void {
@@ -148,6 +141,8 @@ export async function createDelivery(
   const mailOnly = new AbortController()
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
+  const access = createNetworkAccess(context, { domains, publicUrl, hasProfile: (): boolean => identities.anyActive() })
+  const { enabled, permit, allowsHost } = access
   const http = deps.createClient(permit)
   const periodKeys = createPeriodKeys(context)
   const identities = createIdentities(context, {
@@ -344,9 +339,9 @@ export async function createDelivery(
       transports.push(transport)
       extend(transport)
     },
-    mode: () => mode,
+    mode: access.mode,
     setMode(given) {
-      mode = given
+      access.setMode(given)
       retryNow()
     },
     setPublicUrl(url, { withProfile } = { withProfile: true }) {
