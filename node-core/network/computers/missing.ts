@@ -14,7 +14,10 @@ export function lackingThere(said: Counts, own: VectorClock): number | null {
   return lacking.length > 0 ? Math.min(...lacking) : null
 }
 
-/** What both computers lack together. It is 0 only if they have the same events, and neither lacks any of their content. */
+/**
+ * The number of parts and files that this computer lacks, plus the number that the other one lacks. The user reads 0 as "synced",
+ * so the result is null instead of 0 unless the other computer has confirmed that both have the same events.
+ */
 export function missingOnEither(said: Counts, own: VectorClock, lackingHere: number): number | null {
   const there = lackingThere(said, own)
   const count = (there ?? 0) + lackingHere
