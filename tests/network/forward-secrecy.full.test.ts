@@ -105,17 +105,22 @@ it('gets a friend’s post on a computer that missed a switch and the new keys, 
   expect(await visit(desktop, () => textsOn(desktop))).toEqual(['For the laptop’s keys'])
 })
 
-it('names the sender of mail that a restored node cannot read, until that sender has sent it again', async () => {
-  await using world = start()
-  const { desktop, bo, visit } = world
+/** Bo restores a backup while Ada's post waits in his mailbox. The backup lacks the period key that opens the post. */
+async function restoreBoWithMailWaiting({ desktop, bo, visit, wait }: ReturnType<typeof start>): Promise<void> {
   const { phrase, backup } = await visit(bo, async () => ({
     ...(await bo.call('account.phrase', {})),
     backup: await bo.backUp(),
   }))
   await visit(desktop, () => shareWith(desktop, bo, 'While restoring'))
-  await world.wait(HOUR)
+  await wait(HOUR)
   await bo.restore(backup, phrase)
   await visit(bo)
+}
+
+it('names the sender of mail that a restored node cannot read, until that sender has sent it again', async () => {
+  await using world = start()
+  const { desktop, bo, visit } = world
+  await restoreBoWithMailWaiting(world)
   await visit(bo, async () => {
     expect(await textsOn(bo)).toEqual([])
     expect((await bo.call('reconcile.status', {})).awaited).toMatchObject([{ id: desktop.did }])
@@ -130,15 +135,9 @@ it('names the sender of mail that a restored node cannot read, until that sender
 
 it('stops naming a sender who stays away once the mail is 30 days old', async () => {
   await using world = start()
-  const { desktop, bo, visit } = world
-  const { phrase, backup } = await visit(bo, async () => ({
-    ...(await bo.call('account.phrase', {})),
-    backup: await bo.backUp(),
-  }))
-  await visit(desktop, () => shareWith(desktop, bo, 'While restoring'))
-  await bo.restore(backup, phrase)
+  const { bo, visit } = world
+  await restoreBoWithMailWaiting(world)
   const awaited = () => visit(bo, async () => (await bo.call('reconcile.status', {})).awaited)
-  await visit(bo)
   expect(await awaited()).toHaveLength(1)
   await world.wait(31 * DAY)
   expect(await awaited()).toEqual([])

@@ -295,24 +295,33 @@ it('restoring a backup and revoking the lost laptop loses nothing that the deskt
   expect((await desktop.call('notes.list', {})).items).toHaveLength(1)
 })
 
-it('replacing the root key on an empty computer takes nothing from the desktop that is paired afterwards', async () => {
-  const { world, desktop, laptop, bo, cy, phrase, add, start, wait, post, readAt } = await setUp()
-  await start(desktop, laptop)
-  for (const title of 'ABCDE') await capture(laptop, title)
-  await laptop.call('people.block', { who: cy.did })
-  await wait(11_000)
-  await copyContent(laptop, desktop)
-  await laptop.stop()
-
-  const fresh = add('fresh')
+/** Syncs both computers, and loses one. Ada replaces the root key on a new computer, which is returned, and pairs the other with it. */
+async function replaceRootKey(
+  world: ReturnType<typeof startComputerWorld>,
+  { lost, kept }: Record<'lost' | 'kept', Machine>,
+): Promise<Machine> {
+  await world.wait(11_000)
+  await copyContent(lost, kept)
+  await lost.stop()
+  const fresh = world.add('fresh')
   fresh.answersPairing = true
+  const [phrase = ''] = prepared.phrases
   await fresh.recover(phrase)
   await fresh.call('account.succeed', { phrase, keep: [] })
   await fresh.call('profile.set', { handle: 'ada' })
-  await wait(11_000)
-  await pairAgain(world, desktop, fresh)
-  for (const pause of [11_000, 11_000, 11_000]) await wait(pause)
-  await copyContent(desktop, fresh)
+  await world.wait(11_000)
+  await pairAgain(world, kept, fresh)
+  for (const pause of [11_000, 11_000, 11_000]) await world.wait(pause)
+  await copyContent(kept, fresh)
+  return fresh
+}
+
+it('replacing the root key on an empty computer takes nothing from the desktop that is paired afterwards', async () => {
+  const { world, desktop, laptop, bo, cy, start, wait, post, readAt } = await setUp()
+  await start(desktop, laptop)
+  for (const title of 'ABCDE') await capture(laptop, title)
+  await laptop.call('people.block', { who: cy.did })
+  const fresh = await replaceRootKey(world, { lost: laptop, kept: desktop })
   for (const machine of [desktop, fresh]) {
     expect([await titlesForToken(machine), await isBlocked(machine, cy)]).toEqual([[...'ABCDE'], true])
     expect((await machine.call('profile.get', {})).profile?.handle).toBe('ada')
@@ -325,23 +334,11 @@ it('replacing the root key on an empty computer takes nothing from the desktop t
 })
 
 it('replacing the root key on an empty computer takes nothing from a computer that the lost one had added', async () => {
-  const { world, desktop: lost, laptop, phrase, add, start, wait } = await setUp()
+  const { world, desktop: lost, laptop, start } = await setUp()
   await start(lost, laptop)
   await capture(lost, 'A')
   await capture(laptop, 'B')
-  await wait(11_000)
-  await copyContent(lost, laptop)
-  await lost.stop()
-
-  const fresh = add('fresh')
-  fresh.answersPairing = true
-  await fresh.recover(phrase)
-  await fresh.call('account.succeed', { phrase, keep: [] })
-  await fresh.call('profile.set', { handle: 'ada' })
-  await wait(11_000)
-  await pairAgain(world, laptop, fresh)
-  for (const pause of [11_000, 11_000, 11_000]) await wait(pause)
-  await copyContent(laptop, fresh)
+  const fresh = await replaceRootKey(world, { lost, kept: laptop })
   for (const machine of [laptop, fresh]) expect(await titlesForToken(machine)).toEqual(['A', 'B'])
 })
 
