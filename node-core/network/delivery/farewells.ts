@@ -12,6 +12,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
+import { hexOf } from '../../util/bytes.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
@@ -55,6 +56,11 @@ export function createFarewells(
       .digest()
 
   const lastTasks = new Map<string, LastTask<unknown>>()
+  /**
+   * By a farewell's name: how many of its envelopes are handed over. The next attempt resumes there, because repeated envelopes
+   * would use up the recipient's rate limit each time.
+   */
+  const handedOver = new Map<string, number>()
 
   async function store(valueFor: (starts: number) => Promise<z.output<typeof farewell>>): Promise<void> {
     const name = random(16)
@@ -103,13 +109,19 @@ export function createFarewells(
       const task = lastTasks.get(stored.type)
       return (await task?.retry(task.schema.parse(stored.value))) ?? false
     }
-    for (const envelope of stored.envelopes) if (!(await handOver(parseCard(stored.card), envelope))) return false
+    const key = hexOf(name)
+    let count = handedOver.get(key) ?? 0
+    for (const envelope of stored.envelopes.slice(count)) {
+      if (!(await handOver(parseCard(stored.card), envelope))) return false
+      handedOver.set(key, ++count)
+    }
     return true
   }
 
   async function deliverAll(): Promise<void> {
     const rows = await reader.all<{ name: Uint8Array; starts: number }>('SELECT name, starts FROM farewell')
     if (rows.length > 0) tasks.later('farewells', RETRY_MS, deliverAll)
+    else handedOver.clear()
     for (const { name, starts } of rows) {
       if (tasks.signal.aborted || clock.now() < starts) continue
       if (clock.now() >= starts + PERIOD_MS)
