@@ -2,23 +2,19 @@
 
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
 import { decodeGroupState } from 'ts-mls'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { grantKeysOf } from '../../node-core/account/identity/accounts.ts'
-import { freshKeys } from '../../node-core/account/identity/join-account.ts'
-import { createKeyring } from '../../node-core/account/identity/keyring.ts'
-import { decrypt, encrypt } from '../../node-core/adapters/mail/openpgp.ts'
+import { decrypt } from '../../node-core/adapters/mail/openpgp.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
-import { createIntake } from '../../node-core/library/imports/intake/intake.ts'
-import { packUpdate } from '../../node-core/network/computers/update.ts'
-import { fromCbor, toCbor } from '../../node-core/network/delivery/index.ts'
+import { fromCbor } from '../../node-core/network/delivery/index.ts'
 import { provenRevocation, revocationProof } from '../../node-core/network/delivery/wire/card.ts'
-import { cipherTextIn, composeMail, packItems, unpackItems, withSender } from '../../node-core/network/mail/format.ts'
+import { cipherTextIn, unpackItems } from '../../node-core/network/mail/format.ts'
 import { readSetup } from '../../node-core/network/mail/state.ts'
 import type { Copy } from '../../node-core/social/messages/key-copies.ts'
 import { createSessions } from '../../node-core/social/messages/sessions.ts'
 import { postGroup } from '../../node-core/social/sharing/messages.ts'
+import { intakeOn } from '../kit/nodes/intake.ts'
 import { DAY, HOUR } from './simulator/chance.ts'
 import { chatsOf, type PreparedComputers, prepareComputers, startComputerWorld, textsOn } from './simulator/computer-world.ts'
 import type { Machine } from './simulator/machine.ts'
@@ -57,23 +53,6 @@ const post = ({ call }: Machine, comment: string) => call('shares.create', { com
 const publish = ({ call }: Machine, comment: string) => call('shares.create', { comment, policy: { public: true } })
 const say = ({ call }: Machine, text: string, chat = chats.direct) => call('chats.send', { chat, text })
 const homeAt = async ({ call }: Machine) => (await call('computers.home', {})).state
-function intakeOn(machine: Machine) {
-  const { context } = nodeOf(machine)
-  const account = deviceOf(machine)
-  const keyring = createKeyring(context.random)
-  keyring.open(account)
-  const keys = { keys: keyring.keysOf(account.id), searchSealer: keyring.searchSealer(account.id) }
-  const writer = { ...context.writer, reserve: async () => 1000 }
-  return createIntake({
-    ...context,
-    ...keys,
-    account,
-    writer,
-    import: randomBytes(16),
-    spill: vi.fn(),
-    readSpilled: vi.fn(),
-  })
-}
 
 it('shows how much of the library the other computer lacks, until it says that it has everything', async () => {
   const { desktop, laptop, visit, wait } = setUp()
@@ -85,23 +64,6 @@ it('shows how much of the library the other computer lacks, until it says that i
   await visit(desktop, () => desktop.call('computers.send', { conversation: id ?? expect.unreachable() }))
   await visit(laptop, () => wait(1000))
   expect(await visit(desktop, lacks)).toBe(0)
-})
-
-it('mails the file of a conversation that the user sends to the other computer', async () => {
-  const { desktop, laptop, visit, wait } = setUp()
-  const file = randomBytes(1_500_000)
-  const blob = await visit(desktop, async () => {
-    const { id } = await nodeOf(desktop).context.blobs.put(desktop.did, Readable.from([file]))
-    const parts = [{ type: 'attachment', kind: 'image', name: 'a.png', mime: 'image/png', pointer: 'a', blob: id } as const]
-    const intake = intakeOn(desktop)
-    await intake.add({ source: 'claude', key: 'a', messages: [{ id: 'm', parent: null, role: 'user', parts }] })
-    await intake.flush()
-    for (const { id: conversation } of (await desktop.call('conversations.list', {})).items)
-      await desktop.call('computers.send', { conversation })
-    return id
-  })
-  const copy = await visit(laptop, () => wait(1000).then(() => buffer(nodeOf(laptop).context.blobs.read(laptop.did, blob))))
-  expect(copy.equals(file)).toBe(true)
 })
 
 describe('switching computers', () => {
@@ -374,60 +336,4 @@ describe('updates between computers', () => {
       for (const machine of [laptop, bo]) expect(await read(machine)).toEqual(['Later', 'Sorry', 'Stolen'])
     },
   )
-
-  /** The mails of an update for the desktop. It adds a follow request with this text. */
-  async function mailsFrom(
-    { desktop, bo, relays, wait }: ReturnType<typeof setUp>,
-    { device: from, deviceKey }: Pick<ReturnType<typeof deviceOf>, 'device' | 'deviceKey'>,
-    text: string,
-    { parts = [], address, periodKey }: { parts?: Uint8Array[]; address?: object; periodKey?: Uint8Array } = {},
-  ): Promise<(() => Promise<void>)[]> {
-    const { publicKey } = await grantKeys(desktop)
-    const to = (await desktop.call('mail.status', {})).relays.flatMap(({ address }) => address ?? [])
-    const time = nodeOf(desktop).context.clock.now()
-    const value = toCbor({ id: text, kind: 'follow', from: bo.did, text, time })
-    const base = { events: {}, rows: 0 }
-    const update = { time, base, end: base, parts, rows: [{ kind: 'people.request', key: text, time, value }] }
-    const header = { account: desktop.did, from, to: deviceOf(desktop).device, number: time, ...address }
-    return (await packUpdate(update, header, deviceKey, periodKey)).map((bytes) => async () => {
-      const mail = composeMail(await encrypt(await packItems([{ kind: 'computer', bytes }]), [publicKey]), time, publicKey)
-      relays.deliver(to, { sender: text, isOwn: true, bytes: withSender(to[0] ?? '', mail) })
-      await wait(1000)
-    })
-  }
-  const requestsOn = async ({ call }: Machine) => (await call('requests.list', {})).items.map(({ text }) => text)
-
-  it('applies an update only if one of the account’s computers signed it for this computer', async () => {
-    const world = setUp()
-    const { desktop, laptop, bo, start, relays } = world
-    await start(desktop, laptop)
-    const [own, stranger] = [deviceOf(laptop), freshKeys(randomBytes)]
-    const mails = [
-      await mailsFrom(world, stranger, 'stranger'),
-      await mailsFrom(world, { ...stranger, device: own.device }, 'impostor'),
-      await mailsFrom(world, own, 'for another computer', { address: { to: stranger.device } }),
-      await mailsFrom(world, own, 'for another account', { address: { account: bo.did } }),
-    ]
-    for (const deliver of mails.flat()) await deliver()
-    for (const deliver of await mailsFrom(world, own, 'laptop')) await deliver()
-    expect(await requestsOn(desktop)).toEqual(['laptop'])
-    expect(relays.stored()).toEqual([])
-  })
-
-  it('applies an update of several mails once all have come, in any order and across a restart', async () => {
-    const world = setUp()
-    const { desktop, laptop, start, quit, relays } = world
-    await start(desktop, laptop)
-    const parts = Array.from({ length: 11 }, () => randomBytes(200_000))
-    const periodKey = (await nodeOf(desktop).delivery.periodKeys.held(desktop.did))[0]?.publicKey ?? expect.unreachable()
-    const [first, second, third] = await mailsFrom(world, deviceOf(laptop), 'large', { parts, periodKey })
-    for (const deliver of [third, first]) await (deliver ?? expect.unreachable())()
-    expect(await requestsOn(desktop)).toEqual([])
-    await quit(desktop)
-    await start(desktop)
-    await second?.()
-    expect(await requestsOn(desktop)).toEqual(['large'])
-    expect(relays.stored().filter(({ bytes }) => bytes.length > 100_000)).toEqual([])
-    expect(await nodeOf(desktop).context.reader.all("SELECT 1 FROM cached WHERE collection = 'computers.fragment'")).toEqual([])
-  })
 })

@@ -16,7 +16,10 @@ export function createUnknownComputerReply(
   return async ({ account, from }, { card: bytes, summary }) => {
     const card = bytes && attempt(() => verifyCard(bytes, clock.now()))
     const key = card?.account === account && card.device === from && card.grants[0]?.encryption
-    if (!key || (await delivery.revokedNodes(account)).some(({ device }) => device === from) || !mayReply(account, from)) return
+    if (!key) return
+    // A revoked computer can still sign a grant for a new key, so every device in the chain is checked.
+    const chain = card.grants.map(({ device }) => device)
+    if ((await delivery.revokedNodes(account)).some(({ device }) => chain.includes(device)) || !mayReply(account, from)) return
     const { device, deviceKey } = accountOf(account)
     const header = { account, from: device, to: from, number: clock.now(), periods: await delivery.periodKeys.own(account) }
     for (const fragment of await packUpdate({ time: clock.now(), base: NOTHING, end: NOTHING }, header, deviceKey))
