@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { timers } from '../../../tests/kit/clock.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -48,4 +49,19 @@ it('splits the waiting envelopes into batches that fit a response, in order', ()
   for (const letter of 'abcd') void send(friend, letter.repeat(400_000))
   const letters = () => poll(friend).items.map(({ envelope }) => envelope[0])
   expect([letters(), letters()]).toEqual([['b', 'c'], ['d']])
+})
+
+it('refuses further envelopes for a node that has left 128 unanswered', async () => {
+  const { poll, send } = setUp()
+  poll(friend)
+  for (let count = 0; count < 128; count++) void send(friend, 'envelope')
+  expect(await Promise.race([send(friend, 'one more'), setImmediate('waiting')])).toBeUndefined()
+})
+
+it('refuses further envelopes for any node while it holds more than 128 MiB', async () => {
+  const { poll, send } = setUp()
+  for (const node of [friend, stranger]) poll(node)
+  const envelope = 'x'.repeat(2 << 20)
+  for (let count = 0; count < 65; count++) void send(stranger, envelope)
+  expect(await Promise.race([send(friend, 'one more'), setImmediate('waiting')])).toBeUndefined()
 })
