@@ -1,37 +1,23 @@
 /** Copies of conversations, hosted links and kept changes, from every release that recorded them. See `copies-scenario.ts`. */
-import { execFileSync } from 'node:child_process'
-import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
-import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+// This file needs a process of its own, because it sets the date.
+import { globSync } from 'node:fs'
+import { beforeAll, describe, expect, it } from 'vitest'
+import type { SocialNode } from '../kit/nodes/social-node.ts'
 import { answerOf } from '../kit/nodes/token-calls.ts'
+import { recordedFriends } from './recorded-friends.ts'
 import { socialSnapshot } from './snapshot.ts'
 
 type Read = (name: string, input: object) => Promise<string>
 
 describe.for(globSync('*/copies', { cwd: import.meta.dirname }))('the stores of %s', (folder) => {
-  const fixture = (name: string) => join(import.meta.dirname, folder, name)
-  const made = JSON.parse(gunzipSync(readFileSync(fixture('made.json.gz'))).toString())
-  const upgraded = (name: 'ada' | 'bo') =>
-    socialNode({
-      settings: { publicUrl: made[name].origin },
-      prepare: async (data) => execFileSync('tar', ['-xzf', fixture(`${name}.tar.gz`), '-C', data]),
-      keychain: openQuickKeychain,
-    })
+  const { made, start } = recordedFriends(folder)
   let ada: SocialNode
   let bo: SocialNode
 
   beforeAll(async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: made.time + 60_000, shouldAdvanceTime: true })
-    ;[ada, bo] = await Promise.all([upgraded('ada'), upgraded('bo')])
-    await ada.node.idle()
-  })
-  afterAll(async () => {
-    await Promise.all([ada.close(), bo.close()])
-    vi.useRealTimers()
-    expect([...ada.errors, ...bo.errors]).toEqual([])
+    const friends = await start()
+    ;({ ada, bo } = friends)
+    return friends.close
   })
 
   it('shows the friend the same posts and messages', async () => {

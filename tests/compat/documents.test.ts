@@ -1,35 +1,21 @@
 /** Documents, citations, highlights and pins from every release that recorded them. See `documents-scenario.ts`. */
-import { execFileSync } from 'node:child_process'
+// This file needs a process of its own, because it sets the date.
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { openLinkPackage } from '../../node-core/contract/social/share-package.ts'
-import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
-import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import type { SocialNode } from '../kit/nodes/social-node.ts'
+import { recordedFriends } from './recorded-friends.ts'
 import { socialSnapshot } from './snapshot.ts'
 
 describe.for(globSync('*/documents', { cwd: import.meta.dirname }))('the stores of %s', (folder) => {
-  const fixture = (name: string) => join(import.meta.dirname, folder, name)
-  const made = JSON.parse(gunzipSync(readFileSync(fixture('made.json.gz'))).toString())
-  const upgraded = (name: 'ada' | 'bo') =>
-    socialNode({
-      settings: { publicUrl: made[name].origin },
-      prepare: async (data) => execFileSync('tar', ['-xzf', fixture(`${name}.tar.gz`), '-C', data]),
-      keychain: openQuickKeychain,
-    })
+  const { fixture, made, start } = recordedFriends(folder)
   let ada: SocialNode
   let bo: SocialNode
 
   beforeAll(async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: made.time + 60_000, shouldAdvanceTime: true })
-    ;[ada, bo] = await Promise.all([upgraded('ada'), upgraded('bo')])
-    await ada.node.idle()
-  })
-  afterAll(async () => {
-    await Promise.all([ada.close(), bo.close()])
-    vi.useRealTimers()
-    expect([...ada.errors, ...bo.errors]).toEqual([])
+    const friends = await start()
+    ;({ ada, bo } = friends)
+    return friends.close
   })
 
   it('shows the friend the same posts, highlights and pins', async () => {

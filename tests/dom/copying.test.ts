@@ -1,4 +1,4 @@
-/** What Devices says about another computer while the library is copied. */
+/** The Devices screen shows how much of the library each computer still lacks, and says “Synced” only when nothing is missing. */
 import { Readable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { freshKeys } from '../../node-core/account/identity/index.ts'

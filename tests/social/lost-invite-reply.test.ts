@@ -1,4 +1,4 @@
-/** The inviter has a new friend and member, who never got the reply. */
+/** Someone uses an invite to a circle, and the inviter's reply is late or lost. */
 import { expect, it } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
@@ -25,16 +25,25 @@ async function accept({ wait }: { wait(milliseconds: number): Promise<void> }, {
   while (!(await Promise.race([accepting, wait(1000)])));
 }
 
-it('makes a friend and member of someone who returns after 160 days, when the inviter has forgotten the invite', async () => {
-  await using world = startComputerWorld()
-  const { add, start, visit, quit, wait } = world
-  const [ada, di] = [add('ada'), add('di')]
-  await start(ada, di)
+/** Ada has made an invite to her circle, and Di has not used it yet. Both are online. */
+async function startWithInvite() {
+  const world = startComputerWorld()
+  const [ada, di] = [world.add('ada'), world.add('di')]
+  await world.start(ada, di)
   const invite = await inviteToCircle(ada, di)
-  await wait(1000)
-  const { id, link } = await invite()
-  await quit(ada)
-  await visit(di, () => accept(world, di, link))
+  await world.wait(1000)
+  const { id, circle, link } = await invite()
+  async function acceptWhileAdaIsOff(): Promise<void> {
+    await world.quit(ada)
+    await world.visit(di, () => accept(world, di, link))
+  }
+  return Object.assign(world, { ada, di, invite, id, circle, acceptWhileAdaIsOff })
+}
+
+it('makes a friend and member of someone who returns after 160 days, when the inviter has forgotten the invite', async () => {
+  await using world = await startWithInvite()
+  const { ada, di, invite, id, visit, wait } = world
+  await world.acceptWhileAdaIsOff()
   await visit(ada)
   await wait(160 * DAY)
   await visit(ada, async () => {
@@ -50,16 +59,10 @@ it('makes a friend and member of someone who returns after 160 days, when the in
 it.each([true, false])(
   'admits the user of a mailed invite to its circle unless they are blocked (blocked: %s)',
   async (isBlocked) => {
-    await using world = startComputerWorld()
-    const { add, start, visit, quit, wait } = world
-    const [ada, di] = [add('ada'), add('di')]
-    await start(ada, di)
-    const invite = await inviteToCircle(ada, di)
-    await wait(1000)
-    const { circle, link } = await invite()
+    await using world = await startWithInvite()
+    const { ada, di, circle, visit } = world
     if (isBlocked) await ada.call('people.block', { who: di.did })
-    await quit(ada)
-    await visit(di, () => accept(world, di, link))
+    await world.acceptWhileAdaIsOff()
     const { members } = await visit(ada).then(() => visit(ada, () => ada.call('circles.get', { circle })))
     expect(members.some(({ person }) => person.id === di.did)).toBe(!isBlocked)
   },

@@ -1,4 +1,7 @@
-/** What a member who has missed a removal can still send, how long an answer stays available, and what a withdrawal overtakes. */
+/**
+ * Delivery between friends who are rarely online together. A node sends nothing new to a group while its member list may be out
+ * of date. A requested file is uploaded again after it expires. A withdrawn offer is not shown, whichever message arrives first.
+ */
 
 import { expect, it } from 'vitest'
 import { postMessage } from '../../node-core/social/circles/anonymous/store.ts'
