@@ -108,7 +108,8 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       const { id: blob } = await blobs.put(account, Readable.from([await buffer(pieces(account, message, index, file))]))
       const isWhole = await records(account).update(async (batch) => {
         const current = await batch.get(messageRecords, id)
-        if (!current) return false
+        // The message may have been deleted during the download.
+        if (!current?.files[index]) throw new VivimError('not-found')
         const files = current.files.with(index, { ...file, blob })
         batch.put(messageRecords, id, { ...current, files })
         const hasAll = files.every((one) => one.blob)
