@@ -1,5 +1,6 @@
 /** Ada's laptop while her server is the home node. The server opened their connection. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { codeOf } from '../kit/error-code.ts'
 import { until } from '../kit/mail/nodes.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
@@ -51,6 +52,25 @@ it('tells a link that it cannot serve from one that was revoked', async () => {
   expect(await status()).toBe(421)
   await laptop.call('shares.revoke', { share })
   expect(await status()).toBe(404)
+})
+
+it('catches up with contacts only on the home node', async () => {
+  await expect(laptop.call('reconcile.run', {})).rejects.toMatchObject({ code: 'not-home' })
+  expect(await server.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
+})
+
+it('refuses a call when the home node changes while the call is on its way there', async () => {
+  const reading = Promise.withResolvers<void>()
+  // The server reads the other computers' mail before it decides whether it is the home node.
+  const ownMailRead = () => reading.promise
+  server.delivery.addTransport({ name: 'slow mailbox', reaches: () => false, send: () => Promise.reject(), ownMailRead })
+  // The repeated offer is refused as soon as the laptop has passed the other one to the server.
+  const offers = [1, 2].map(() => codeOf(laptop.call('calls.offer', { id: 'a'.repeat(26), peer: bo.did, sdp })))
+  expect(await Promise.race(offers)).toBe('already-there')
+  await laptop.call('delivery.set-home', {})
+  await until(async () => !(await server.delivery.holdsHomeRole(server.did)))
+  reading.resolve()
+  expect(await Promise.all(offers)).toContain('not-home')
 })
 
 it('passes a call to the computer that opened the connection', async () => {
