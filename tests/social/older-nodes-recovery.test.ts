@@ -19,21 +19,23 @@ import type { Machine } from '../network/simulator/machine.ts'
 const { circle, group: chat, post, start } = await prepareVisits()
 const catchUpTypes = [summaryMessage, pageMessage, pageRequest].map(({ type }) => type)
 
-/** Makes every contact look like a node of 0.2.0, whose card announces no additions. That build cannot run on simulated time. */
-function withOlderContacts(machine: Machine): void {
+/** Makes these contacts look like nodes of 0.2.0, whose cards announce no additions. That build cannot run on simulated time. */
+function withOlderContacts(machine: Machine, older: Machine[]): void {
+  const isOlder = (who: string): boolean => older.some(({ did }) => did === who)
   const { start } = machine
   machine.start = async () => {
     await start.call(machine)
     const { delivery } = nodeOf(machine)
     const { contact } = delivery
-    delivery.contact = (...whose) => contact(...whose).then((card) => card && { ...card, supports: [] })
-    delivery.extend({ filter: ({ type }) => !catchUpTypes.includes(type) })
+    delivery.contact = (account, who) =>
+      contact(account, who).then((card) => (card && isOlder(who) ? { ...card, supports: [] } : card))
+    delivery.extend({ filter: ({ peer, type }) => !isOlder(peer) || !catchUpTypes.includes(type) })
   }
 }
 async function startOlder() {
   const world = await start()
   for (const machine of world.machines) {
-    withOlderContacts(machine)
+    withOlderContacts(machine, world.machines)
     await machine.start()
   }
   await world.settle()
@@ -140,16 +142,16 @@ it('asks a post’s author by mail for a circle key that was lost', async () => 
 })
 
 it('asks the owner by mail for the member list after an absence, and holds a post until it comes', async () => {
-  await using world = await startOlder()
-  const { ada, bo, cy, di, visit } = world
-  for (const member of [bo, cy, di]) await member.stop()
-  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  await using world = await start()
+  const { ada, bo, cy, visit, visits } = world
+  // An absence causes a hold only if some member knows the exchange.
+  withOlderContacts(bo, [ada])
+  withOlderContacts(ada, [bo])
   await world.wait(25 * DAY)
   const waiting = await visit(bo, () => post(bo))
-  expect(await visit(ada, () => feedIds(ada))).toEqual([waiting])
-  expect(await visit(bo, () => circleMembers(bo))).not.toContain(di.did)
+  expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle }])
+  await visits(ada, bo)
   expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
-  expect(await visit(di, () => feedIds(di))).toEqual([])
 })
 
 it.for([
@@ -169,6 +171,8 @@ it.for([
 it('counts a post as delivered only once the member can show it', async () => {
   await using world = await startOlder()
   const { ada, bo } = world
+  // Only circles in which the member holds something are compared.
+  await world.publish(ada, 'Earlier', { circles: [circle] })
   bo.side = 1
   const id = await post(ada)
   await world.settle()
