@@ -124,7 +124,7 @@ export function createMembership(
     refresh(account)
   }
 
-  /** An older owner can be asked about a circle, but not about a chat. */
+  /** A gap causes a hold only if some member of a circle, or the owner of a chat, knows the catch-up exchange. */
   async function canBeAsked(account: Did, { kind, others, removers }: Group): Promise<boolean> {
     return (
       await Promise.all((kind === 'circle' ? others : removers).map((who) => takesSummaries(delivery, account, who)))
