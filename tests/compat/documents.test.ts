@@ -30,7 +30,7 @@ describe.for(globSync('*/documents', { cwd: import.meta.dirname }))('the stores 
 
   it('leaves the content of every sent share as it was', async () => {
     for (const { post, opened } of made.inputs)
-      for (const node of [ada, bo]) expect((await node.call('posts.open', { post })).content).toEqual(opened.content)
+      for (const node of [ada, bo]) expect(await node.call('posts.open', { post })).toEqual(opened)
   })
 
   it('keeps each note with its text', async () => {

@@ -17,7 +17,7 @@ const joined = { following: 'accepted', follower: 'accepted', circles: ['Family 
 async function inviteToCircle(ada: Machine, di: Machine) {
   for (const { name, call } of [ada, di]) await call('profile.set', { handle: name })
   const { id: circle } = await ada.call('circles.create', { name: 'Family' })
-  return async () => ({ circle, ...(await ada.call('invites.create', { circle })) })
+  return async () => ({ ...(await ada.call('invites.create', { circle })), circle })
 }
 /** The call waits for a reply for some seconds of simulated time. */
 async function accept({ wait }: { wait(milliseconds: number): Promise<void> }, { call }: Machine, text: string) {
