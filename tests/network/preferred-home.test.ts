@@ -1,5 +1,7 @@
 /** Ada's server and her laptop, which reach each other and her friends only by mail. Time is simulated. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { parseCard } from '../../node-core/network/delivery/wire/card.ts'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { sized, testSeed } from '../kit/soak.ts'
 import { type PreparedComputers, prepareComputers, startComputerWorld } from './simulator/computer-world.ts'
 import type { Machine } from './simulator/machine.ts'
@@ -54,7 +56,7 @@ it('does not stand in for a server that has stopped and started again', async ()
   await wait(1000)
   for (const machine of [laptop, server]) await quit(machine)
   await start(server)
-  const term = async () => (await server.node?.delivery.card(server.did))?.term
+  const term = async () => parseCard((await nodeOf(server).delivery.card(server.did)).bytes).term
   const before = await term()
   await start(laptop)
   await wait(60_000)
