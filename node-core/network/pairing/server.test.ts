@@ -77,7 +77,17 @@ async function setUp(respond: () => Promise<Answer> = async () => OK) {
     await pairings.confirm(ada, pairing.id, fingerprintOf(claim.device, claim.encryption), async () => ({ grant: '' }))
   }
   return {
-    ...{ clock, pairings, state, forwarded, notified, linkWith, seal, arrive, answers, deliver, approve },
+    clock,
+    pairings,
+    state,
+    forwarded,
+    notified,
+    linkWith,
+    seal,
+    arrive,
+    answers,
+    deliver,
+    approve,
     ask: async (changes?: Partial<Request>) => await deliver(await seal(changes)),
     /** Delivers one request `times` times, and counts the answers. */
     async answersTo(times: number, changes?: Partial<Request>): Promise<number> {
