@@ -61,7 +61,11 @@ export async function openApp(
   const request: Fetch = (target, init) => {
     own.requests++
     const send = () => fetch(new URL(String(target), node.url), init)
-    return intercept(`${init?.method ?? 'GET'} ${target}`, send).finally(() => own.requests--)
+    return intercept(`${init?.method ?? 'GET'} ${target}`, send).finally(() => {
+      own.requests--
+      // As in a browser, a page that was replaced gets no answer. Otherwise its code could navigate the next page.
+      return pending === own ? undefined : new Promise(() => {})
+    })
   }
   const stores = { store: storeInMemory<never>(), device: storeInMemory<never>(), pending: storeInMemory<never>() }
   const session = createSession({ fetch: request, name: 'Test window', ...stores })
