@@ -61,7 +61,7 @@ it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs
     await page.getByRole('heading', { name: 'Compare the numbers' }).waitFor()
     const [claimed] = (await alice.call('pairings.list', {})).items
     await alice.call('pairings.confirm', { pairing, fingerprint: claimed?.device?.fingerprint ?? '', full: false })
-    await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
+    await page.getByRole('button', { name: 'Skip the introduction' }).click()
     await alice.call('library.capture', { text: 'Written at home' })
     await page.getByText('Written at home').first().waitFor()
   }
