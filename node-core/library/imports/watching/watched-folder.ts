@@ -149,8 +149,10 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       for (const byPath of [seen, unsettled, recognised])
         for (const path of byPath.keys()) if (!present.has(path)) byPath.delete(path)
       if (folder.kind === 'sessions') sessions = await countSessions(folder.path, files)
-      if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
-      isKnown = next === SLOW_POLL_MS && changesSeen === changesBefore && found.folders.every((one) => watchedFolders.has(one))
+      // A change between the scan and the start of a folder's watcher is not reported, so a new watcher needs another scan.
+      if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders))
+        next = found.folders.every((one) => watchedFolders.has(one)) ? SLOW_POLL_MS : DEBOUNCE_MS
+      isKnown = next === SLOW_POLL_MS && changesSeen === changesBefore
       watchedFolders = new Set(found.folders)
       if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
       ready = await sort(files, isAsked)
