@@ -1,4 +1,4 @@
-/** What one of Ada's computers takes from the others by mail, and the limits of what it mails them. Time is simulated. */
+/** The checks on mail between Ada's computers, and the limits of what one mails them. Time is simulated. */
 
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'

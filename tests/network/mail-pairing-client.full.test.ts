@@ -1,4 +1,4 @@
-/** What a new computer mails while it pairs, and which answers it takes. The relays are in memory. */
+/** A new computer's requests while it pairs by mail, and its checks of the answers. The relays are in memory. */
 import { randomBytes } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { expect, it, vi } from 'vitest'

@@ -1,4 +1,4 @@
-/** Who gets the replies under a private post when they pass between members, or while contacts catch up. */
+/** The readers of the replies under a private post, when they pass between members, or while contacts catch up. */
 
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
