@@ -32,6 +32,9 @@ async function friends(prepare?: (nodes: Record<'ada' | 'bo' | 'cy', SocialNode>
   await settled(ada, bo, cy)
   const mailboxes = mailboxesFor(ada, bo, cy)
   for (const node of [ada, bo, cy]) await node.stop()
+  // A node's background request goes by mail if the other node has just stopped. Its answer would count among a test's uploads.
+  for (const node of [ada, bo, cy]) mailboxes.waitingFor(node).length = 0
+  mailboxes.uploads.length = 0
   stack.defer(() => expect([ada, bo, cy].flatMap(({ errors }) => errors)).toEqual([]))
   return { ada, bo, cy, circle, ...mailboxes, [Symbol.asyncDispose]: () => stack.disposeAsync() }
 }
