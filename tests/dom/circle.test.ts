@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest'
-import { fill, hides, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { fill, hides, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, publish } from '../kit/social/feed.ts'
@@ -31,7 +31,8 @@ it('lists a liked passing mention below the answer when a search is sorted by li
   await ada.node.idle()
   await openApp(ada, `/circles/${circle}`)
   await fill(screen.findByRole('searchbox', { name: 'Search this circle' }), 'risotto')
-  await user.selectOptions(await screen.findByRole('combobox', { name: 'Order' }), 'Most liked')
+  await loaded()
+  await user.selectOptions(screen.getByRole('combobox', { name: 'Order' }), 'Most liked')
   await expect.poll(() => screen.getByRole('main').textContent).toMatch(/Risotto: stir.*Less relevant.*Holiday diary/)
 })
 

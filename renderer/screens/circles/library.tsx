@@ -90,7 +90,7 @@ export function CircleLibrary({ circle, empty, stream }: { circle: string; empty
           value={words}
           onChange={({ target }) => setWords(target.value)}
         />
-        {isList && total !== 0 && filters}
+        {(q !== '' || (isList && total !== 0)) && filters}
       </div>
       {q ? (
         <Found q={q} query={query} limit={hitLimits[Object.values(chosen).some(Boolean) ? 'refined' : 'plain']} />
