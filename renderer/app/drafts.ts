@@ -15,6 +15,10 @@ export interface Drafts {
   restore(): Promise<void>
   forget(): void
   subscribe(changed: () => void): () => void
+  /** The saves to the node that wait, by place. They outlive a form, so that sending a text and leaving still discards its draft. */
+  readonly timers: Map<string, ReturnType<typeof setTimeout>>
+  /** The last save of each place. The next one waits for it, so that an older text never replaces a newer one. */
+  readonly saves: Map<string, Promise<void>>
 }
 
 /** @param page prompts before unloading with unsaved drafts */
@@ -38,6 +42,8 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
     if ([...texts.values()].some((text) => text.trim() !== '')) event.preventDefault()
   })
   return {
+    timers: new Map(),
+    saves: new Map(),
     text: at,
     all: () => Object.fromEntries(texts),
     write,

@@ -15,11 +15,6 @@ const SAVE_DELAY_MS = 300
 /** The new text, or a function of the current text. */
 export type DraftChange = string | ((current: string) => string)
 
-/** The saves that wait, by place. They outlive the form, so that sending a text and leaving the screen still discards its draft. */
-const timers = new Map<string, ReturnType<typeof setTimeout>>()
-/** The last save of each place. The next one waits for it, so that an older text never replaces a newer one. */
-const saves = new Map<string, Promise<void>>()
-
 const draftQuery = (call: Client['call'], place: string) =>
   queryOptions({
     queryKey: ['drafts', place],
@@ -41,6 +36,7 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
   const write = useCallback(
     (change: DraftChange): void => {
       const { queryKey } = draftQuery(call, place)
+      const { timers, saves } = unsavedDrafts
       const current = (): string => unsavedDrafts.text(place) || (queries.getQueryData(queryKey) ?? '')
       const text = typeof change === 'string' ? change : change(current())
       function remember(): void {
