@@ -77,7 +77,7 @@ it('folds a post’s fix under its error', async () => {
 
 it('shows a session’s outcome on its project’s page', async () => {
   await openApp(node, `/projects/${(await session('Fix the cart', 'The sum skips holes.')).project}`)
-  await screen.findByRole('link', { name: /Fix the cart.*The sum skips holes/ })
+  await within(screen.getByRole('main')).findByRole('link', { name: /Fix the cart.*The sum skips holes/ })
 })
 
 it('leads from a project’s changed file to its session, which can be resumed', async () => {
