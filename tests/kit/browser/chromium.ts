@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createBrotliDecompress } from 'node:zlib'
 import type { Browser, BrowserContext, BrowserContextOptions, BrowserType, LaunchOptions } from 'playwright-core'
+import { stepPauseMs } from '../slow.ts'
 import { soak } from '../soak.ts'
 import { windowedBrowser } from './windowed.ts'
 
@@ -135,7 +136,11 @@ function longPoll(browser: Browser): Browser {
 async function launchOptions(): Promise<LaunchOptions> {
   const options = await locate()
   if (typeof options === 'string') throw new Error(options)
-  return { ...options, args: savesCpu && options.executablePath ? [...commonArgs, REUSE_FRAMES] : commonArgs }
+  return {
+    ...options,
+    slowMo: stepPauseMs,
+    args: savesCpu && options.executablePath ? [...commonArgs, REUSE_FRAMES] : commonArgs,
+  }
 }
 
 /**

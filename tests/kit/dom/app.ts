@@ -2,7 +2,8 @@
  * The whole UI in jsdom, signed in over HTTP to a node in the same process. It loads no styles, so layout, focus order and
  * contrast need a browser.
  */
-import { cleanup, configure, render, screen, waitFor, within } from '@testing-library/react'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { cleanup, configure, getConfig, render, screen, waitFor, within } from '@testing-library/react'
 import { userEvent } from '@testing-library/user-event'
 import { createElement } from 'react'
 import { expect, onTestFinished } from 'vitest'
@@ -16,6 +17,7 @@ import { createClient, type Fetch } from '../../../renderer/client.ts'
 import { sectionIds } from '../../../renderer/screens/settings/sections.ts'
 import { storeInMemory } from '../../../renderer/stored-value.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
+import { maybeDelayed, stepPauseMs } from '../slow.ts'
 import { dom } from './window.ts'
 
 export { screen, waitFor, within }
@@ -27,6 +29,10 @@ configure({
   // A failed query runs again at every change, so its error must be cheap to build.
   getElementError: (message, container) => new Error(`${message?.split('\n')[0]}\nThe text is: ${textOf(container)}`),
 })
+if (stepPauseMs) {
+  const { asyncWrapper } = getConfig()
+  configure({ asyncWrapper: (step) => asyncWrapper(() => sleep(stepPauseMs).then(step)) })
+}
 // The node's answers arrive at any time, so React cannot expect them inside `act`.
 Reflect.set(globalThis, 'IS_REACT_ACT_ENVIRONMENT', false)
 
@@ -60,7 +66,7 @@ export async function openApp(
   pending = own
   const request: Fetch = (target, init) => {
     own.requests++
-    const send = () => fetch(new URL(String(target), node.url), init)
+    const send = () => maybeDelayed(() => fetch(new URL(String(target), node.url), init))
     return intercept(`${init?.method ?? 'GET'} ${target}`, send).finally(() => {
       own.requests--
       // As in a browser, a page that was replaced gets no answer. Otherwise its code could navigate the next page.
