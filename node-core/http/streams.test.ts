@@ -247,7 +247,7 @@ describe('server-sent event streams', () => {
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))
     expect((await server.ask('/api/v1/events/stream', { token })).json()).toMatchObject({ code: 'too-many-requests' })
-    await server.http.close(0)
+    await server.http.close()
     for (const text of await Promise.all(streams.map(({ end }) => end))) expect(text).toContain('unavailable')
   })
 })

@@ -63,6 +63,8 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
       },
     )
     request.on('error', reject)
+    // Node sends the body of DELETE and OPTIONS without a length, which makes the request invalid.
+    if (body) request.setHeader('content-length', Buffer.byteLength(body))
     request.end(body)
   })
 }
