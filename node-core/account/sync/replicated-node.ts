@@ -29,7 +29,7 @@ export interface ReplicatedNode {
   /** When both nodes last had the same events. `lastSynced` is when they also both had all content. */
   lastEqual: number | null
   lastSynced: number | null
-  /** Content was transferred since the last sync began, so the peer's count is out of date. */
+  /** A transfer has shown that the peer's count is out of date. */
   isRecountDue: boolean
   trouble: OtherNode['trouble']
 }

@@ -1,5 +1,7 @@
 /** Replication under the work policy: pausing and catching up. In one process, without sockets. */
 import { Readable } from 'node:stream'
+import { setTimeout } from 'node:timers/promises'
+import { encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -11,6 +13,7 @@ import { createWorkPolicy } from '../../operations/admin/work-policy.ts'
 import type { LivePeerTransport } from '../../ports/peer-transport.ts'
 import { createReplication, type Replication } from './replication.ts'
 
+const NOTHING = { parts: [], blobs: [] }
 let first: TestStore
 let second: TestStore
 let following: Replication | undefined
@@ -25,13 +28,15 @@ async function follow() {
   const workPolicy = createWorkPolicy()
   const asked: string[] = []
   const errors: unknown[] = []
-  const reach = { there: true, async before(_path: string): Promise<void> {} }
+  const reach = { there: true, asksForFiles: true, async before(_path: string): Promise<void> {} }
   const transport = transportOf(first)
   const live: LivePeerTransport = {
     async ask(path, ...rest) {
       asked.push(path)
       await reach.before(path)
       if (!reach.there) throw new VivimError('unavailable')
+      if (!reach.asksForFiles && path.endsWith('/fill'))
+        return { status: 200, body: encode({ given: NOTHING, lacking: NOTHING, next: null }) }
       return await transport.ask(path, ...rest)
     },
     connect: () => Promise.reject(new VivimError('unavailable')),
@@ -167,6 +172,39 @@ it('counts what the other node lacks, and is synced only once that node says it 
 
   workPolicy.set({ level: 'normal', sync: true })
   await expect.poll(of).toMatchObject({ lacking: { here: 0, there: 0 }, lastSynced: second.clock.now() })
+})
+
+it('updates the other node’s count when that node has fetched the missing file by itself', async () => {
+  const { workPolicy, reach, of, sync } = await follow()
+  for (const name of ['one', 'two']) {
+    workPolicy.set({ level: 'saving', sync: true })
+    const { id } = await second.blobs.put(second.account.did, Readable.from([Buffer.from(name)]))
+    await second.import([conversation(name, [id])])
+    expect((await sync()).lacking).toEqual({ here: 0, there: 1 })
+
+    const file = await backfillerOf(second).read(second.account, { parts: [], blobs: [{ blob: id, from: 0 }] })
+    reach.before = async (path) => {
+      if (path.endsWith('/fill')) await backfillerOf(first).take(first.account, file)
+    }
+    second.clock.advance(1000)
+    workPolicy.set({ level: 'normal', sync: true })
+    await expect.poll(of).toMatchObject({ lacking: { here: 0, there: 0 }, lastSynced: second.clock.now() })
+  }
+})
+
+it('does not sync in a loop when the other node counts a file that it does not ask for', async () => {
+  const { workPolicy, asked, reach, sync } = await follow()
+  workPolicy.set({ level: 'saving', sync: true })
+  const { id } = await second.blobs.put(second.account.did, Readable.from([Buffer.from('a picture')]))
+  await second.import([conversation('with a picture', [id])])
+  await sync()
+  reach.asksForFiles = false
+  const transfers = () => asked.filter((path) => path.endsWith('/fill')).length
+  workPolicy.set({ level: 'normal', sync: true })
+  await expect.poll(transfers).toBeGreaterThanOrEqual(2)
+  // A recount takes up to two syncs. A loop would add many within this time.
+  await setTimeout(200)
+  expect(transfers()).toBeLessThanOrEqual(3)
 })
 
 it('updates the other node’s count while a transfer is running', async () => {

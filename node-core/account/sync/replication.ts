@@ -161,6 +161,8 @@ export function createReplication(parts: ReplicationDeps) {
         once: (signal: AbortSignal) => whileAllowed(workPolicy, signal, fill),
       },
     }
+    /** Whether a transfer has found nothing missing since a sync last did. */
+    let foundNothing = false
     const pacing = {
       changed: (signal: AbortSignal) => changed(account.id, signal),
       wait(milliseconds: number, signal: AbortSignal) {
@@ -172,11 +174,18 @@ export function createReplication(parts: ReplicationDeps) {
       },
       randomFraction: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
       async onReport(report: SyncReport) {
-        recordSyncReport(one, report, await backfiller.count(account.id), clock.now())
+        const lacksHere = await backfiller.count(account.id)
+        if (report.lacks + lacksHere === 0) foundNothing = false
+        recordSyncReport(one, report, lacksHere, clock.now())
         notifyWaiters(one)
       },
-      onFilled({ pulled, pushed }: FillReport) {
+      onFilled({ pulled, pushed, lacking }: FillReport) {
         if (pulled + pushed > 0) recount()
+        else if (!lacking.here && !lacking.there && !foundNothing) {
+          // The other node's transfer was faster. Recount only once: a node that is rebuilding counts chunks that it does not ask for.
+          foundNothing = true
+          recount()
+        }
       },
       onLive(live: boolean) {
         one.live = live
