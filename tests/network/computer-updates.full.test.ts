@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { grantKeysOf } from '../../node-core/account/identity/accounts.ts'
 import { freshKeys } from '../../node-core/account/identity/join-account.ts'
+import { phraseKeys, type RootKey } from '../../node-core/account/identity/roots.ts'
 import { decrypt, encrypt } from '../../node-core/adapters/mail/openpgp.ts'
 import { MAX_SENT_CONVERSATION_BYTES } from '../../node-core/contract/api/computers.ts'
 import { signGrant } from '../../node-core/crypto/grants.ts'
@@ -113,19 +114,19 @@ describe('an update from another computer', () => {
 describe('the reply with period keys to an unknown computer', () => {
   type Unknown = Sender & { keys: X25519KeyPair; card: Uint8Array }
 
-  /** A device with a grant from `issuer`, of which no log has an event. */
-  async function grantedBy(issuer: Machine): Promise<Unknown> {
+  /** A device with a grant from `issuer`, or else from the account's `root`. No log has an event of it. */
+  async function grantedBy(issuer: Machine, root?: RootKey): Promise<Unknown> {
     const { device, deviceKey, seeds } = freshKeys(randomBytes)
     const keys = x25519Of(seeds.encryption)
-    const { account, key, instance, grants } = parseCard((await nodeOf(issuer).delivery.card(issuer.did)).bytes)
+    const { account, key, instance, grants, roots } = parseCard((await nodeOf(issuer).delivery.card(issuer.did)).bytes)
     const { sig: _, ...parent } = grants[0] ?? expect.unreachable()
-    const signer = deviceOf(issuer)
+    const signer = root ? { device: root.did, deviceKey: root.key } : deviceOf(issuer)
     const grant = signGrant(
       { ...parent, device, issuer: signer.device, encryption: new Uint8Array(keys.publicKey) },
       signer.deviceKey,
     )
-    const empty = { term: 1, sequence: 1, urls: [], peers: [], relays: [], roots: null, revocations: [] }
-    const fields = { ...empty, account, key, instance, device, grants: [grant, ...grants] } as CardFields
+    const empty = { term: 1, sequence: 1, urls: [], peers: [], relays: [], roots, revocations: [] }
+    const fields = { ...empty, account, key, instance, device, grants: root ? [grant] : [grant, ...grants] } as CardFields
     return { device, deviceKey, keys, card: parseCard(signCard(fields, deviceKey)).bytes }
   }
   /** Mails the desktop an update with the sender's card, and returns the replies that the sender can read. */
@@ -170,6 +171,20 @@ describe('the reply with period keys to an unknown computer', () => {
     for (const pause of [11_000, 11_000]) await wait(pause)
     expect(await repliesTo(world, who === 'a revoked computer' ? revoked : added)).toEqual([])
     expect(await repliesTo(world, await grantedBy(desktop))).toHaveLength(1)
+  })
+
+  it('is not sent to a device that a replaced root key has added', async () => {
+    const world = setUp()
+    const { desktop, laptop, start, wait } = world
+    const [phrase = ''] = prepared.phrases
+    const keys = phraseKeys(phrase, desktop.did)
+    await start(desktop, laptop)
+    const thief = await grantedBy(desktop, keys.root(0))
+    await desktop.call('account.succeed', { phrase, keep: [deviceOf(laptop).device] })
+    for (const pause of [11_000, 11_000]) await wait(pause)
+    expect(await repliesTo(world, thief)).toEqual([])
+    for (const sender of [await grantedBy(desktop, keys.root(1)), await grantedBy(laptop)])
+      expect(await repliesTo(world, sender)).toHaveLength(1)
   })
 })
 
