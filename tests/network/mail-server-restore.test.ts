@@ -147,8 +147,12 @@ it('names a damaged backup instead of restoring an older one', slow, async () =>
   replace(last, newest.subarray(0, -100))
   await approve(phrase)
   await soon(page).toMatch(new RegExp(`cannot be restored.*${last.split('/').at(-1)}`))
+  const attempts = (): number => log.split('Restoring from the backups').length - 1
+  await soon(() => log).toContain('cannot be restored')
+  const before = attempts()
   replace(last, newest.with(newest.length >> 1, ~(newest[newest.length >> 1] ?? 0)) as Buffer)
-  await soon(page).toContain('Restoring from the backups')
+  // The page shows this step too briefly to poll for it.
+  await soon(attempts).toBeGreaterThan(before)
   await soon(page).toMatch(new RegExp(`cannot be restored.*${last.split('/').at(-1)}`))
   expect(existsSync(join(nas.data, 'store.db'))).toBe(false)
   await stop()

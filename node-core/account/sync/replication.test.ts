@@ -174,7 +174,7 @@ it('counts what the other node lacks, and is synced only once that node says it 
   await expect.poll(of).toMatchObject({ lacking: { here: 0, there: 0 }, lastSynced: second.clock.now() })
 })
 
-it('updates the other node’s count when that node has fetched the missing file by itself', async () => {
+it('updates the other node’s count when that node fetches the missing file first', async () => {
   const { workPolicy, reach, of, sync } = await follow()
   for (const name of ['one', 'two']) {
     workPolicy.set({ level: 'saving', sync: true })
