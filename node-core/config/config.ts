@@ -392,7 +392,7 @@ export function readConfig(
     credentialsDirectory: env.CREDENTIALS_DIRECTORY,
     deviceName: parsed.deviceName ?? hostname(),
     deviceKind: desktop ? 'desktop' : 'server',
-    version: version ?? '0.9.0',
+    version: version ?? '0.10.0',
     agentFolders: agentFolders(env, platform),
     cliCommand: cliCommand(env),
     cliProblem: cliProblem(env),

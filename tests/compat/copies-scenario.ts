@@ -19,7 +19,7 @@ const chatAbout = (word: string) => ({
   name: `About ${word}`,
 })
 
-async function imported({ machine, call }: ProcessNode, name: string, content: string | Buffer): Promise<ConversationId> {
+export async function imported({ machine, call }: ProcessNode, name: string, content: string | Buffer): Promise<ConversationId> {
   const ids = async () => (await call('conversations.list', {})).items.map(({ id }) => id)
   const known = new Set(await ids())
   writeFileSync(join(machine.folder, name), content)

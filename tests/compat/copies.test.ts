@@ -41,8 +41,8 @@ describe.for(globSync('*/copies', { cwd: import.meta.dirname }))('the stores of 
       ).map((text) => text.includes(`${word} 0`))
     const asToken: Read = async (name, input) => (await answerOf(ada, name, input)).text
     const asOwner: Read = async (name, input) => JSON.stringify(await ada.call(name as never, input as never))
-    // The message has too few words to find its source, so it stays closed.
-    expect(await reads(made.open, asToken)).toEqual([true, false, true, true])
+    // A message of 0.8.0 names no source. This one has too few words to find it, so it stays closed.
+    expect(await reads(made.open, asToken)).toEqual([true, !folder.startsWith('0.8.0'), true, true])
     for (const copies of [made.closed, made.deleted]) {
       expect(await reads(copies, asToken), copies.word).toEqual([false, false, false, false])
       expect(await reads(copies, asOwner), copies.word).toEqual([true, true, true, true])

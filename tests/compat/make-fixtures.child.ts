@@ -23,6 +23,7 @@ import { recordMail } from './mail-scenario.ts'
 import { recordPhone } from './phone-scenario.ts'
 import { recordProjects } from './projects-scenario.ts'
 import { recordRecall } from './recall-scenario.ts'
+import { recordRestrictions } from './restrictions-scenario.ts'
 import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { recordServer } from './server-scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
@@ -163,5 +164,6 @@ await recordProjects(join(target, 'projects'), recordingMachine)
 await recordRecall(join(target, 'recall'), recordingMachine)
 await recordDocuments(join(target, 'documents'), recordingMachine)
 await recordCopies(join(target, 'copies'), recordingMachine)
+await recordRestrictions(join(target, 'restrictions'), recordingMachine)
 await recordServer(join(target, 'server'), recordingMachine)
 await recordDeltaChat(join(target, 'delta-chat'), await recordingMachine())

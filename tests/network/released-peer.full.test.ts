@@ -97,6 +97,7 @@ async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string
 }
 
 it.for([
+  [releases['0.9.0'], 'libp2p'],
   [releases['0.8.0'], 'https'],
   [releases['0.7.0'], 'libp2p'],
   [releases['0.6.0'], 'https'],
