@@ -68,6 +68,7 @@ export function createFeatureContext(
     scheduler: store.scheduler,
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),
+    caches: new Map(),
     sharedRows: createSharedRows(),
     changes: { ...changes, announce },
     problems: createProblems({ ...store, changed: (account) => announce(account, [{ kind: 'account' }]) }),

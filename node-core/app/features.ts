@@ -62,7 +62,7 @@ export const features = socialFeatures
   })
   .add('drafts', {
     hosted: ['drafts'],
-    create: async (context, { library }) => (await import('../social/drafts/drafts.ts')).createDrafts(context, library.sweep),
+    create: async (context) => (await import('../social/drafts/drafts.ts')).createDrafts(context),
   })
   .add('live', {
     hosted: ['live'],

@@ -54,11 +54,11 @@ export const libraryFeatures = featureList<LibraryCore>()
   .add('library', {
     tables: {
       19: smallBlobsMigration,
-      22: reindexMigration + releasedReplayMigration,
+      22: [reindexMigration, releasedReplayMigration],
       23: outdatedMigration,
       24: reindexMigration,
       26: allOutdatedMigration,
-      27: reindexMigration + allOutdatedMigration,
+      27: [reindexMigration, allOutdatedMigration],
       28: omittedRecordsMigration,
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
@@ -180,14 +180,13 @@ export const libraryFeatures = featureList<LibraryCore>()
     hosted: ['assistant.activity'],
     async create(
       context,
-      { library: { projects, handlers, damage, sweep }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
+      { library: { projects, handlers, damage }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
     ) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
         sessions,
-        sweep,
         scopeOf,
         onAccess: workAhead.assistants.add,
         groupsOf: projects.index.groups,

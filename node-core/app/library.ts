@@ -57,7 +57,7 @@ export async function createLibraryFeature(
     | 'writer'
   >,
   blobs: Blobs,
-  context: ProjectsContext & ChecksContext & ContextWith<'accounts'> & { host: AccountHost },
+  context: ProjectsContext & ChecksContext & ContextWith<'accounts' | 'caches'> & { host: AccountHost },
 ) {
   const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
   const readBlob = (owner: Did, id: string) =>

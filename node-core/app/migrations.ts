@@ -70,5 +70,9 @@ export const migrations: readonly Migration[] = [
   { version: 17, name: 'network', sql: networkTables.join('\n') },
   ...[...declared]
     .sort(([a], [b]) => a - b)
-    .map(([version, parts]) => ({ version, name: 'feature tables', sql: parts.map(([, sql]) => sql).join('\n') })),
+    .map(([version, parts]) => ({
+      version,
+      name: 'feature tables',
+      sql: parts.map(([, sql]) => [sql].flat().join('')).join('\n'),
+    })),
 ]

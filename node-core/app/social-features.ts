@@ -219,7 +219,7 @@ export const socialFeatures = networkFeatures
   })
   .add('socialSearch', {
     hosted: ['related'],
-    tables: { 18: socialSearchMigration, 24: postVectorsMigration, 26: postIndexMigration + postRowsMigration },
+    tables: { 18: socialSearchMigration, 24: postVectorsMigration, 26: [postIndexMigration, postRowsMigration] },
     async create(context, { library, librarySearch, workAhead, meaning, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')

@@ -20,6 +20,7 @@ import type { Reader } from '../ports/storage.ts'
 import type { Tls } from '../ports/tls.ts'
 import type { TunnelSource } from '../ports/tunnel.ts'
 import type { AccountHost, OpenAccount } from './accounts.ts'
+import type { Cache } from './cache/index.ts'
 import type { Exporter } from './exporter.ts'
 import type { Changes } from './live/changes.ts'
 import type { Problems } from './problems/index.ts'
@@ -62,6 +63,8 @@ export interface FeatureContext {
   readonly host: AccountHost
   readonly keysOf: KeysOf
   records(account: Did): Records
+  /** By name. Each cache adds itself, so that the sweep finds it. */
+  readonly caches: Map<string, Cache<unknown>>
   readonly sharedRows: SharedRows
   readonly changes: Changes
   readonly problems: Problems
@@ -75,7 +78,7 @@ export interface FeatureContext {
   onCommit(listener: CommitListener): void
 }
 
-type Expanded<Part> = Part extends 'storage' ? 'accountOf' | 'changes' | 'keysOf' | 'reader' | 'writer' : Part
+type Expanded<Part> = Part extends 'storage' ? 'accountOf' | 'caches' | 'changes' | 'keysOf' | 'reader' | 'writer' : Part
 /** The parts of the context that a feature uses. `storage` stands for those that read and write encrypted rows. */
 export type ContextWith<Part extends keyof FeatureContext | 'storage'> = Pick<FeatureContext, Expanded<Part>>
 

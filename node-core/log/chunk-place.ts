@@ -2,8 +2,10 @@
  * Packs account, event position and part index into one ordered key per chunk, which must be a safe integer.
  * The first 8,191 accounts have positive keys, with 30 bits for the position. Later accounts have negative keys, with 22.
  */
+
 import { VivimError } from '../contract/errors.ts'
 import type { Transaction } from '../ports/storage.ts'
+import { defineMigration } from '../util/define-migration.ts'
 
 /** 10 bits for the part: an event has at most 1,000. */
 const PARTS = 2 ** 10
@@ -47,11 +49,14 @@ export const insertChunk = (
     : tx.run('INSERT INTO chunk (id, digest, size, sealed) VALUES (?, ?, ?, ?)', [key, digest, size, sealed])
 
 /** Makes the derived columns understand negative keys. They are virtual, so no row is rewritten. */
-export const chunkKeysMigration = `
+export const chunkKeysMigration = defineMigration(
+  `
 ALTER TABLE chunk DROP COLUMN account;
 ALTER TABLE chunk DROP COLUMN position;
 ALTER TABLE chunk ADD COLUMN account INTEGER
   GENERATED ALWAYS AS (CASE WHEN id < 0 THEN 8191 - (id >> 32) ELSE id >> 40 END) VIRTUAL;
 ALTER TABLE chunk ADD COLUMN position INTEGER
   GENERATED ALWAYS AS ((id >> 10) & CASE WHEN id < 0 THEN 4194303 ELSE 1073741823 END) VIRTUAL;
-`
+`,
+  {},
+)

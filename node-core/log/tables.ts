@@ -1,5 +1,8 @@
 /** The log's tables. Positions are local to this store; envelopes define the order across devices. */
-export const logMigration = `
+import { defineMigration } from '../util/define-migration.ts'
+
+export const logMigration = defineMigration(
+  `
 -- One row per account of this node. Invariant: its keys are in the keychain under the same DID, or recovery is needed.
 CREATE TABLE account (
   id INTEGER PRIMARY KEY,
@@ -140,10 +143,26 @@ CREATE TABLE projection (
   position INTEGER,
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  {
+    account: 'kept',
+    data_key: 'kept',
+    device: 'kept',
+    event: 'kept',
+    authority: 'kept',
+    chunk: 'kept',
+    chunk_awaited: 'kept',
+    event_name: 'kept',
+    chunk_name: 'kept',
+    event_seq: 'kept',
+    follower: 'kept',
+    projection: 'kept',
+  },
+)
 
 /** Gives `chunk_awaited` its account. The table is empty unless a sync or a rebuild is unfinished. */
-export const awaitedAccountsMigration = `
+export const awaitedAccountsMigration = defineMigration(
+  `
 ALTER TABLE chunk_awaited RENAME TO chunk_awaited_old;
 CREATE TABLE chunk_awaited (
   account INTEGER NOT NULL,
@@ -152,10 +171,13 @@ CREATE TABLE chunk_awaited (
 ) STRICT, WITHOUT ROWID;
 INSERT INTO chunk_awaited SELECT k.account, k.id FROM chunk_awaited_old w CROSS JOIN chunk k WHERE k.id = w.chunk;
 DROP TABLE chunk_awaited_old;
-`
+`,
+  { chunk_awaited: 'kept' },
+)
 
 /** Adds the state of changes beyond the cut (beyond-cut.ts). */
-export const keptChangesMigration = `
+export const keptChangesMigration = defineMigration(
+  `
 -- its events above the cut and up to this number have effect, because the user kept them
 ALTER TABLE device ADD COLUMN kept INTEGER;
 -- 1: changes wait for the user; 2: one of them may be a restriction; null: not worked out
@@ -169,4 +191,6 @@ ALTER TABLE device ADD COLUMN awaits_mail INTEGER NOT NULL DEFAULT 0;
 UPDATE device SET offered = seq WHERE cut IS NOT NULL;
 INSERT INTO authority (account, position) SELECT account, position FROM event WHERE type = 'changes.reviewed'
   AND account IN (SELECT account FROM device WHERE cut IS NOT NULL);
-`
+`,
+  {},
+)

@@ -23,7 +23,7 @@ const neverRunOnCitus: readonly Listed[] = [
   ['network/delivery/outbound/due.ts', 'FROM delivery_queue WHERE due IS NOT NULL'],
   ['network/delivery/outbound/status.ts', 'min(due) AS next'],
   ['social/reconcile/tables.ts', ' restored'],
-  ['app/restore/restore.ts', 'DELETE FROM watched_'],
+  ['app/restore/restore.ts', 'DELETE FROM'],
   ['app/restore/restore-server.ts', 'UPDATE restored'],
   ['app/restore/roll-back.ts', 'DELETE FROM'],
   ['app/pairing/replace-account.ts', 'SELECT DISTINCT'],

@@ -47,7 +47,14 @@ it.for([
     keys: () => keys,
     append: (...args) => writer.append(...args),
   })
-  const choices = defineCollection({ name: shares.name, source: 'none', subject: 'none', merge: lastWriter, schema: z.unknown() })
+  const choices = defineCollection({
+    name: shares.name,
+    source: 'none',
+    subject: 'none',
+    merge: lastWriter,
+    schema: z.unknown(),
+    repeated: false,
+  })
   await records.update((batch) =>
     holder === 'a star'
       ? batch.put(starred, target, { target, rest: [], time: 1 })

@@ -10,9 +10,11 @@ import { reviewEvents } from '../../log/beyond-cut.ts'
 import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Query } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
 import type { AccountDeps } from './accounts.ts'
 
-export const formerDevicesMigration = `
+export const formerDevicesMigration = defineMigration(
+  `
 CREATE TABLE former_device (
   account INTEGER NOT NULL,
   did TEXT NOT NULL,
@@ -21,7 +23,9 @@ CREATE TABLE former_device (
   position INTEGER NOT NULL,
   PRIMARY KEY (account, did)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { former_device: 'kept' },
+)
 
 /** Records the account's device before it is replaced, unless it is known to be revoked or forked. */
 export const rememberDeviceQuery = (account: number, device: Did): Query => ({

@@ -1,4 +1,5 @@
 /** Stores sessions, one row each. Session names are encrypted. */
+
 import { z } from 'zod'
 import { type PublicKey, publicKey } from '../../contract/api/auth.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -6,13 +7,15 @@ import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
 import { type Capability, capabilities, type SessionId } from '../../contract/method.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transactor } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
 import type { RefreshTokenFamily } from './device-proofs.ts'
 
 /**
  * Link sessions renew with the public `key`. Device sessions derive refresh tokens from `family` and `turn`, and keep their
  * device's address in `name`. `name` and `family` are encrypted.
  */
-export const sessionsMigration = `
+export const sessionsMigration = defineMigration(
+  `
 CREATE TABLE session (
   account INTEGER NOT NULL REFERENCES account(id),
   id BLOB NOT NULL,
@@ -26,7 +29,9 @@ CREATE TABLE session (
   turn INTEGER,
   PRIMARY KEY (account, id)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { session: 'emptied' },
+)
 
 export interface SessionRecord {
   readonly id: SessionId

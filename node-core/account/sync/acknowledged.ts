@@ -2,18 +2,23 @@
  * Tracks when each device last reported being fully synced. Kept in memory and saved periodically, so a value may be too old
  * but never too new.
  */
+
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
 
-export const acknowledgedMigration = `
+export const acknowledgedMigration = defineMigration(
+  `
 CREATE TABLE acknowledged (
   account INTEGER NOT NULL,
   device TEXT NOT NULL,
   synced INTEGER NOT NULL,
   PRIMARY KEY (account, device)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { acknowledged: 'kept' },
+)
 /** Minimum milliseconds between writes per device, since live devices acknowledge every event. */
 const SAVE_INTERVAL_MS = 60_000
 

@@ -1,4 +1,7 @@
-export const tokensMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const tokensMigration = defineMigration(
+  `
 -- hash is the SHA-256 of the token. sealed holds its name, scopes, limits and expiry.
 CREATE TABLE api_token (
   account INTEGER NOT NULL,
@@ -9,4 +12,6 @@ CREATE TABLE api_token (
   PRIMARY KEY (account, id)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX api_token_by_hash ON api_token (hash);
-`
+`,
+  { api_token: 'emptied' },
+)

@@ -22,6 +22,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { markLinksUncheckedQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { tableFates } from '../../util/define-migration.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
 import { unpackAccount } from './restore-account.ts'
 
@@ -129,7 +130,7 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
   await rm(stage, { recursive: true })
 }
 
-/** Resets state that must not survive a restore: sync cursors, sessions, watched folders and the computer's problems. */
+/** Resets state that must not survive a restore: the device, sync cursors, and the tables that declare so. */
 export async function resetMachineState(
   storage: Transactor,
   random: RandomBytes,
@@ -142,17 +143,10 @@ export async function resetMachineState(
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)
-      await tx.run('DELETE FROM problem WHERE account = ?', [id])
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }
-    for (const ofMachine of [
-      'DELETE FROM session',
-      'DELETE FROM api_token',
-      'DELETE FROM watched_folder',
-      'DELETE FROM watched_file',
-    ])
-      await tx.run(ofMachine)
+    for (const [table, fate] of tableFates) if (fate !== 'kept') await tx.run(`DELETE FROM ${table}`)
   })
 }
 

@@ -5,7 +5,6 @@ import { LRUCache } from 'lru-cache'
 import type { Tokens } from '../../account/tokens/index.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import type { Sweep } from '../../base/sources/index.ts'
 import type { conversations } from '../../contract/api/library/conversations.ts'
 import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
@@ -36,7 +35,6 @@ import { createTranscriptCache } from './transcript.ts'
 import type { ConnectorSaves } from './writing-tools.ts'
 
 interface AssistantDeps {
-  sweep: Pick<Sweep, 'addCache'>
   tokens: Pick<Tokens, 'verify'>
   connectors: Pick<Connectors, 'challengeAt'>
   sessions: SessionReads
@@ -91,7 +89,6 @@ export function createAssistant(
     isDamaged,
     isIncomplete,
     apiOf,
-    sweep,
   }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
@@ -106,8 +103,6 @@ export function createAssistant(
     groups: ({ read = [] }) => read,
     limits: () => ({ items: 5000, bytes: 4 << 20 }),
   })
-
-  sweep.addCache(activity, ({ id }) => id)
 
   const transcripts = createTranscriptCache()
   const briefItems = new LRUCache<string, ToolResult>(entryLimit(500))

@@ -27,7 +27,7 @@ export interface CacheOptions<T> {
   name: string
   /** What a value is about. A change reloads the screens that show this subject. */
   subject: SubjectRule<T>
-  /** Which conversation a value's text comes from. If the rule has `withoutText`, pass the cache to `Sweep.addCache`. */
+  /** Which conversation a value's text comes from. If the rule has `withoutText`, the sweep applies it. */
   source: SourceRule<NoInfer<T>>
   /** Orders lists and eviction. Stored unencrypted. */
   time(value: T): number
@@ -39,9 +39,10 @@ interface ListOptions {
   cursor?: string | undefined
   limit: number
 }
-/** `account` is the local number. `value` is undefined for a deletion, and `key` too if several values were deleted. */
+/** `account` is the local number. `value` is undefined for a deletion, and `key` too if several values changed. */
 type ChangeListener<T> = (account: number, key?: string, value?: T) => void
 export interface Cache<T> {
+  readonly name: string
   readonly source: SourceRule<T>
   get(account: Did, key: string): Promise<T | undefined>
   /** One query for all keys. */
@@ -62,6 +63,11 @@ export interface Cache<T> {
   isEmpty(account: Did): Promise<boolean>
   /** Calls `listener` after each change, evictions included, before the call that made it returns. */
   onChange(listener: ChangeListener<T>): void
+  /**
+   * Passes the values to `change`, a page at a time, and stores each result that is not the value itself. Times and groups stay.
+   * A value that was written meanwhile is left alone.
+   */
+  rewrite(account: Did, change: (values: T[]) => Promise<T[]>): Promise<void>
   /** Applies the limits now. */
   trim(account: Did): Promise<void>
 }
@@ -74,12 +80,13 @@ interface Row {
 /** Trimming scans an index, so it runs only after this fraction of a limit was written. */
 const SLACK = 0.05
 const EVICTIONS_PER_COMMIT = 2000
+const VALUES_PER_REWRITE = 200
 
 const sealedValue = '(SELECT c.sealed FROM cached c WHERE c.account = ? AND c.name = v.name) AS sealed'
 const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = ? AND g.grouped = v.name) AS count'
 
 export function createCache<T>(
-  { accountOf, changes, keysOf, reader, writer, clock }: ContextWith<'clock' | 'storage'>,
+  { accountOf, caches, changes, keysOf, reader, writer, clock }: ContextWith<'clock' | 'storage'>,
   options: CacheOptions<T>,
 ): Cache<T> {
   const collection = options.name
@@ -114,21 +121,46 @@ export function createCache<T>(
     )
   }
 
-  async function scan(account: Did, { group, cursor, limit }: ListOptions): Promise<ListedPage<T>> {
+  /** Has one row more than `limit` if a page follows. */
+  async function rowsOf(account: Did, { group, cursor, limit }: ListOptions): Promise<Row[]> {
     const [from, parameters] = scope(idOf(account), group)
-    const found = await reader.all<Row>(
+    return await reader.all<Row>(
       `SELECT c.name, c.sort, c.sealed FROM (
          SELECT name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
        ) p CROSS JOIN cached c WHERE c.account = ? AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
       [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1, idOf(account)],
     )
-    const rows = found.slice(0, limit).map((row) => ({
+  }
+
+  async function scan(account: Did, page: ListOptions): Promise<ListedPage<T>> {
+    const found = await rowsOf(account, page)
+    const rows = found.slice(0, page.limit).map((row) => ({
       sort: row.sort,
-      cursor: `${row.sort}_${hexOf(row.name)}`,
+      cursor: cursorOf(row),
       version: tagOf(row.sealed),
       open: () => open(account, row)[0],
     }))
-    return { rows, more: found.length > limit }
+    return { rows, more: found.length > page.limit }
+  }
+
+  async function rewrite(account: Did, change: (values: T[]) => Promise<T[]>): Promise<void> {
+    const id = idOf(account)
+    for (let cursor: string | undefined; ; ) {
+      const rows = await rowsOf(account, { cursor, limit: VALUES_PER_REWRITE - 1 })
+      const opened = rows.flatMap((row) => open(account, row).map((value) => ({ row, value })))
+      const results = await change(opened.map(({ value }) => value))
+      const changed = opened.flatMap(({ row, value }, n) => (results[n] === value ? [] : { row, result: results[n] }))
+      const updates = changed.map(({ row, result }) => {
+        const sealed = new Uint8Array(keysOf(id).sealer.seal(associatedData(account, row.name), encodeStored(result)))
+        const sql = 'UPDATE cached SET size = ?, sealed = ? WHERE account = ? AND name = ? AND sealed = ?'
+        return { sql, parameters: [sealed.length, sealed, id, row.name, row.sealed] }
+      })
+      const about = changed.map(({ result }) => result)
+      if (updates.length > 0) await write(account, updates, undefined, undefined, about)
+      const last = rows[VALUES_PER_REWRITE - 1]
+      if (!last) return
+      cursor = cursorOf(last)
+    }
   }
 
   async function trim(account: Did): Promise<void> {
@@ -153,8 +185,10 @@ export function createCache<T>(
   }
 
   const exclusive = createLocks()
-  return {
+  const cache: Cache<T> = {
+    name: collection,
     source: options.source,
+    rewrite,
     trim: (account) => exclusive(account, () => trim(account)),
     get,
     async put(account, key, value) {
@@ -232,7 +266,11 @@ export function createCache<T>(
       return (await reader.get<{ count: number }>(sql, [...parameters, after]))?.count ?? 0
     },
   }
+  caches.set(collection, cache)
+  return cache
 }
+
+const cursorOf = ({ sort, name }: Row): string => `${sort}_${hexOf(name)}`
 
 const cachedName = (keys: AccountKeys, collection: string, key: string): Uint8Array =>
   keys.keyed('cached', `${collection}\0${key}`)

@@ -1,5 +1,8 @@
 /** Tables of the cache. */
-export const cacheMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const cacheMigration = defineMigration(
+  `
 -- name and grouped are keyed hashes. sort is a time: the lowest is evicted first.
 CREATE TABLE cached (
   account INTEGER NOT NULL,
@@ -21,4 +24,6 @@ CREATE TABLE cached_group (
   FOREIGN KEY (account, name) REFERENCES cached (account, name) ON DELETE CASCADE
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX cached_group_by_sort ON cached_group (account, grouped, sort, name);
-`
+`,
+  { cached: 'kept', cached_group: 'kept' },
+)

@@ -1,4 +1,7 @@
-export const problemsMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const problemsMigration = defineMigration(
+  `
 -- What needs the user's attention. name: a keyed hash of the kind and subject. sealed: the subject and cause.
 CREATE TABLE problem (
   account INTEGER NOT NULL,
@@ -8,4 +11,6 @@ CREATE TABLE problem (
   sealed BLOB NOT NULL,
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { problem: 'of this computer' },
+)

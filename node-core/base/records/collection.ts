@@ -9,6 +9,14 @@ import type { SourceRule } from '../source-rule.ts'
 import type { SubjectRule } from '../subjects.ts'
 import type { MergeRule } from './merge.ts'
 
+/**
+ * Only restrictions are repeated. Grants, keys, member lists and the outbox never are.
+ * - `false`: the backup's records stay as they are.
+ * - `'merged'`: each record of the replaced store is added, or combined with the backup's by the rule in `merge`.
+ * - `'deletions'`: a record that the replaced store lacks is deleted.
+ */
+export type RepeatRule = false | 'merged' | 'deletions'
+
 export interface Collection<T> {
   /** Stored permanently, for example `circles.member`. */
   readonly name: string
@@ -31,6 +39,8 @@ export interface Collection<T> {
    * A computer that has seen the deletion can write the record again. Each deleted key leaves a small record behind.
    */
   readonly deletionWins?: true
+  /** What `vivim restore --merge` repeats of the changes that the account made after the backup. */
+  readonly repeated: RepeatRule
 }
 
 const declared: Collection<unknown>[] = []

@@ -17,9 +17,17 @@ const profiles = defineCollection({
   schema,
   merge: byField<z.output<typeof schema>>({ isLocked: either, isListed: both }),
   deletionWins: true,
+  repeated: false,
 })
 /** Writes as releases up to 0.7.0 do. */
-const asReleased = defineCollection({ name: profiles.name, source: 'none', subject: 'person', schema, merge: lastWriter })
+const asReleased = defineCollection({
+  name: profiles.name,
+  source: 'none',
+  subject: 'person',
+  schema,
+  merge: lastWriter,
+  repeated: false,
+})
 
 function computerOf(store: TestStore) {
   const { reader, account, keys, writer } = store

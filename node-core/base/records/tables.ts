@@ -1,5 +1,8 @@
 /** Tables of the records projection. Values stay in the log's chunks; these rows only index them. */
-export const recordsMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const recordsMigration = defineMigration(
+  `
 -- One row per live version of a record. name and grouped are keyed hashes of its key and group.
 CREATE TABLE record (
   account INTEGER NOT NULL,
@@ -30,10 +33,15 @@ CREATE INDEX blob_ref_by_name ON blob_ref (account, name);
 INSERT INTO projection (account, name, version) SELECT a.id, 'records', 1 FROM account a WHERE NOT EXISTS (
   SELECT 1 FROM event e WHERE e.account = a.id AND e.type NOT LIKE 'account.%' AND e.type NOT LIKE 'device.%'
     AND e.type NOT LIKE 'library.%' AND e.type NOT LIKE 'imports.%');
-`
+`,
+  { record: 'kept', blob_ref: 'kept' },
+)
 
 /** Earlier releases indexed the deletions that a newer computer sent as records of their own. */
-export const deletionsMigration = `
+export const deletionsMigration = defineMigration(
+  `
 UPDATE projection SET version = 0 WHERE name = 'records'
   AND EXISTS (SELECT 1 FROM record r WHERE r.account = projection.account AND r.collection = 'records.deleted');
-`
+`,
+  {},
+)

@@ -14,7 +14,7 @@ type Excerpt = z.output<typeof schema>
 const keeping = { conversations: ({ from }: Excerpt) => from }
 const erasing = { ...keeping, withoutText: (one: Excerpt) => (one.text ? { ...one, text: '' } : one) }
 const collectionOf = (name: string, source: SourceRule<Excerpt>) =>
-  defineCollection({ name, source, subject: 'none', schema, merge: lastWriter })
+  defineCollection({ name, source, subject: 'none', schema, merge: lastWriter, repeated: false })
 const titles = collectionOf('test.title', erasing)
 const sent = collectionOf('test.sent', { conversations: () => expect.unreachable('A sweep reads only what it may erase.') })
 
@@ -76,16 +76,16 @@ describe('records', () => {
 
 describe('caches', () => {
   async function withCache(source: SourceRule<Excerpt>, values: Excerpt[]) {
-    const { context, account, sweep, run, errors } = await setUp()
+    const { context, account, run, errors } = await setUp()
     const limits = () => ({ items: Infinity, bytes: Infinity })
     const time = ({ from }: Excerpt) => (from?.includes('deleted') ? 0 : 1)
     const cache = createCache(context, { name: 'test.draft', subject: 'none', source, time, limits })
     for (const value of values) await cache.put(account.did, value.key, value)
-    const written: unknown[] = []
-    cache.onChange((_, key) => written.push(key))
-    sweep.addCache(cache, ({ key }) => key)
+    const versions = async () => (await cache.scan(account.did, { limit: 1000 })).rows
+    const before = new Set((await versions()).map(({ version }) => version))
     await run()
     expect(errors).toEqual([])
+    const written = (await versions()).filter(({ version }) => !before.has(version)).map((row) => row.open()?.key)
     return { written, items: (await cache.list(account.did, { limit: 1000 })).items }
   }
 

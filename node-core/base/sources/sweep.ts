@@ -16,9 +16,7 @@ type DeletedAmong = (account: Did, conversations: readonly string[]) => Promise<
 type Eraser = (account: Did) => Promise<void>
 
 export interface Sweep extends FeatureHooks {
-  /** Adds a cache whose `source` has `withoutText`. Such collections are found without being added. */
-  addCache<T>(cache: Cache<T>, keyOf: (value: T) => string): void
-  /** Adds a table of a feature's own. */
+  /** Adds a table of a feature's own. Collections and caches are found without being added. */
   add(erase: Eraser): void
   /** Runs the sweeps that are due, and waits for them. */
   finish(): Promise<void>
@@ -37,13 +35,13 @@ const VALUES_PER_STEP = 200
 const unlessPostponed = ignoreErrors('unavailable', 'forbidden', 'event-revoked')
 
 export function createSweep(
-  context: ContextWith<'accounts' | 'onCommit' | 'records' | 'scheduler'>,
+  context: ContextWith<'accounts' | 'caches' | 'onCommit' | 'records' | 'scheduler'>,
   { deletedAmong, lastDeletion }: SweepDeps,
 ): Sweep {
   // Stryker disable next-line StringLiteral: only the log shows this name.
   const tasks = context.scheduler.scope('erasing copies of deleted conversations')
   const erasers: Eraser[] = []
-  /** By account: the deletion after which `erasers` last ran. */
+  /** By account: the deletion after which tables and caches were last swept. */
   const swept = new Map<Did, number>()
   let isStarted = false
   const collections = () => declaredCollections.filter(({ source }) => isErasing(source))
@@ -65,25 +63,20 @@ export function createSweep(
       })
   }
 
-  async function sweepCache<T>(account: Did, cache: Cache<T>, rule: ErasingRule<T>, keyOf: (value: T) => string): Promise<void> {
-    for (let cursor: string | undefined | null; cursor !== null; ) {
-      const { items, next } = await cache.list(account, { cursor, limit: VALUES_PER_STEP })
-      const erasable = items.filter((value) => rule.withoutText(value) !== value)
-      const deleted = await deletedAmong(
-        account,
-        erasable.flatMap((value) => rule.conversations(value, account) ?? []),
-      )
-      for (const value of erasable)
-        if (rule.conversations(value, account)?.some((id) => deleted.has(id)))
-          await cache.put(account, keyOf(value), rule.withoutText(value))
-      cursor = next
-    }
-  }
+  const sweepCache = <T>(account: Did, cache: Cache<T>, rule: ErasingRule<T>): Promise<void> =>
+    cache.rewrite(account, async (values) => {
+      const sources = values.map((value) => (rule.withoutText(value) === value ? [] : (rule.conversations(value, account) ?? [])))
+      const deleted = await deletedAmong(account, sources.flat())
+      return values.map((value, n) => (sources[n]?.some((id) => deleted.has(id)) ? rule.withoutText(value) : value))
+    })
 
   async function sweep({ id, did }: { id: number; did: Did }): Promise<void> {
     const last = context.accounts().some((open) => open.did === did) ? await lastDeletion(id) : undefined
     if (last === undefined) return
-    for (const erase of swept.get(did) === last ? [] : erasers) await erase(did)
+    if (swept.get(did) !== last) {
+      for (const erase of erasers) await erase(did)
+      for (const cache of context.caches.values()) if (isErasing(cache.source)) await sweepCache(did, cache, cache.source)
+    }
     swept.set(did, last)
     for (const collection of declaredCollections)
       if (isErasing(collection.source)) await sweepRecords(did, collection, collection.source)
@@ -102,10 +95,6 @@ export function createSweep(
 
   return {
     add: (erase) => void erasers.push(erase),
-    addCache(cache, keyOf) {
-      const { source } = cache
-      if (isErasing(source)) erasers.push((account) => sweepCache(account, cache, source, keyOf))
-    },
     finish: tasks.idle,
     start,
     startOffline: start,

@@ -25,6 +25,7 @@ const linkCopies = defineCollection({
   subject: 'library',
   schema: z.object({ site: z.enum(chatSites), time: z.number() }),
   merge: lastWriter,
+  repeated: false,
 })
 
 /** Each costs a search after every import from its site. */

@@ -14,6 +14,7 @@ const refusedLinks = defineCollection({
   subject: 'library',
   schema: refusedLink,
   merge: lastWriter,
+  repeated: false,
 })
 
 const MAX_LINKS = 100

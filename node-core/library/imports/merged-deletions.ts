@@ -15,6 +15,7 @@ export const mergedDeletions = defineCollection({
   subject: 'library',
   schema: did,
   merge: lastWriter,
+  repeated: false,
 })
 
 export async function readMergedDeletions(

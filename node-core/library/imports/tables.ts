@@ -1,5 +1,8 @@
 /** Node-local import progress. The imported content is in the event log. */
-export const importsMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const importsMigration = defineMigration(
+  `
 -- Invariant: one that is neither done, failed nor cancelled when the node starts was interrupted, and goes on.
 CREATE TABLE import (
   account INTEGER NOT NULL,
@@ -17,9 +20,12 @@ CREATE TABLE import (
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX import_started ON import (account, started DESC);
-`
+`,
+  { import: 'kept' },
+)
 
-export const importedSessionsMigration = `
+export const importedSessionsMigration = defineMigration(
+  `
 -- A cache of which local files a session was read from, and how far. A row goes with its conversation.
 CREATE TABLE imported_session (
   account INTEGER NOT NULL,
@@ -30,4 +36,6 @@ CREATE TABLE imported_session (
   PRIMARY KEY (account, name)
 ) STRICT;
 CREATE INDEX imported_session_conversation ON imported_session (account, conversation);
-`
+`,
+  { imported_session: 'kept' },
+)

@@ -15,6 +15,7 @@ const declined = defineCollection<boolean>({
   subject: 'account',
   schema: z.boolean(),
   merge: lastWriter,
+  repeated: false,
 })
 
 interface ModelsDeps {

@@ -16,6 +16,7 @@ export const closedDownloads = defineCollection({
   subject: 'library',
   schema: z.string(),
   merge: lastWriter,
+  repeated: false,
 })
 
 const selectItems = (imports: string): string => `SELECT i.import, i.conversation FROM import_item i

@@ -18,6 +18,7 @@ const running = defineCollection({
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,
+  repeated: false,
 })
 
 type Context = ContextWith<'keysOf' | 'reader' | 'records'>

@@ -43,6 +43,7 @@ export const projectSettings = defineCollection<Settings>({
       ...((older.rule === 'private' || newer.rule === 'private') && { rule: 'private' }),
     }),
   },
+  repeated: false,
 })
 
 const choice = z.object({
@@ -65,6 +66,7 @@ export const conversationChoices = defineCollection<Choice>({
     const moved = older.project && (!newer.project || (older.intoPrivate && !newer.intoPrivate)) ? older : newer
     return { ...moved, private: older.private || newer.private }
   },
+  repeated: false,
 })
 
 /** By question id: whether what was asked about is private. */
@@ -74,6 +76,7 @@ export const privateAnswers = defineCollection<boolean>({
   subject: 'library',
   schema: z.boolean(),
   merge: either,
+  repeated: false,
 })
 
 const folderFacts = z.object({
@@ -91,6 +94,7 @@ export const foundFolders = defineCollection<FolderFacts>({
   subject: 'library',
   schema: folderFacts,
   merge: (older, newer) => ({ ...newer, ...older }),
+  repeated: false,
 })
 
 const repository = z.object({
@@ -130,4 +134,5 @@ export const foundRepositories = defineCollection<Repository>({
   subject: 'library',
   schema: repository,
   merge: (older, newer) => (older.remote || (older.folder && !newer.remote) ? older : newer),
+  repeated: false,
 })

@@ -1,7 +1,10 @@
 /** Search tables. Only random ids, counts, sizes and local ids are stored in plaintext. */
-import type { Transaction } from '../../ports/storage.ts'
 
-export const searchMigration: string = `
+import type { Transaction } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const searchMigration = defineMigration(
+  `
 -- One row per account. Invariant: version grows with every change of what a search can find, and never repeats.
 CREATE TABLE search_state (
   account INTEGER NOT NULL PRIMARY KEY,
@@ -38,7 +41,9 @@ CREATE TABLE search_deleted (
   ordinal INTEGER NOT NULL,
   PRIMARY KEY (account, before_seq, conversation, ordinal)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { search_state: 'kept', search_segment: 'kept', search_block: 'kept', search_deleted: 'kept' },
+)
 
 /** States of a segment. */
 export const building = 0

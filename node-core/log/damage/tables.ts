@@ -1,4 +1,7 @@
-export const damageMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const damageMigration = defineMigration(
+  `
 -- Stored data that was found damaged. A row stays until its data is repaired or deleted.
 CREATE TABLE damage (
   account INTEGER NOT NULL,
@@ -30,4 +33,6 @@ CREATE TABLE data_check (
   account INTEGER NOT NULL PRIMARY KEY,
   finished INTEGER NOT NULL
 ) STRICT;
-`
+`,
+  { damage: 'kept', data_check: 'kept' },
+)

@@ -21,6 +21,7 @@ const preferences = defineCollection({
   subject: 'account',
   schema: z.object({ device: did.nullable(), instance: did.optional() }),
   merge: lastWriter,
+  repeated: false,
 })
 const KEY = 'home'
 

@@ -25,6 +25,7 @@ export const computerRecords = defineCollection({
   subject: 'account',
   schema: listingSchema,
   merge: (older, newer) => ({ ...older, ...newer }),
+  repeated: false,
 })
 
 const isComputer = (grant: Grant | undefined): boolean =>

@@ -1,9 +1,12 @@
 /** Operational tables of delivery, and their limits. */
+
 import { DAY } from '../../contract/durations.ts'
 import type { Statement } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
 import { MAX_ENVELOPE_AGE_MS } from './wire/envelope.ts'
 
-export const deliveryMigration = `
+export const deliveryMigration = defineMigration(
+  `
 -- One row per recipient of an outbox record. recipient and host are keyed hashes.
 CREATE TABLE delivery_queue (
   account INTEGER NOT NULL,
@@ -44,22 +47,30 @@ CREATE TABLE delivery_contact (
 CREATE TABLE delivery_home (account INTEGER NOT NULL, device TEXT NOT NULL, PRIMARY KEY (account, device)) STRICT, WITHOUT ROWID;
 
 CREATE TABLE domain_rule (domain TEXT PRIMARY KEY, rule TEXT NOT NULL, comment TEXT NOT NULL) STRICT, WITHOUT ROWID;
-`
+`,
+  { delivery_queue: 'kept', delivery_seen: 'kept', delivery_contact: 'kept', delivery_home: 'kept', domain_rule: 'kept' },
+)
 
-export const streamsMigration = `
+export const streamsMigration = defineMigration(
+  `
 -- stream is a keyed hash. resend is set while a row awaits its receipt: the time at which it goes to a mailbox again.
 ALTER TABLE delivery_queue ADD COLUMN stream TEXT NOT NULL DEFAULT '';
 ALTER TABLE delivery_queue ADD COLUMN urgent INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE delivery_queue ADD COLUMN resend INTEGER;
 CREATE INDEX delivery_queue_by_stream ON delivery_queue (stream, account) WHERE due IS NOT NULL AND resend IS NULL;
 CREATE INDEX delivery_queue_urgent ON delivery_queue (host, account, due, created) WHERE due IS NOT NULL AND urgent = 1;
-`
+`,
+  {},
+)
 
-export const lastingMigration = `
+export const lastingMigration = defineMigration(
+  `
 -- Deletions, revocations and removals. They are never given up, and have a limit of their own.
 ALTER TABLE delivery_queue ADD COLUMN lasting INTEGER NOT NULL DEFAULT 0;
 UPDATE delivery_queue SET lasting = urgent;
-`
+`,
+  {},
+)
 
 /** After this time a row becomes dormant: it is tried again only when its recipient is heard from, or the user asks. */
 export const RETRY_FOR_MS = 14 * DAY
@@ -108,7 +119,8 @@ export function sweepStatements(account: number, now: number): { abandon: Statem
   }
 }
 
-export const farewellsMigration = `
+export const farewellsMigration = defineMigration(
+  `
 -- The last envelopes of deleted accounts. name is random, and the same for one recipient's rows. Each row serves from starts on.
 CREATE TABLE farewell (
   name BLOB NOT NULL,
@@ -116,9 +128,12 @@ CREATE TABLE farewell (
   sealed BLOB NOT NULL,
   PRIMARY KEY (name, starts)
 ) STRICT;
-`
+`,
+  { farewell: 'kept' },
+)
 
-export const periodKeysMigration = `
+export const periodKeysMigration = defineMigration(
+  `
 -- Private period keys. name is a keyed hash, and expires is when the row is deleted. Copies and backups leave these rows out.
 CREATE TABLE period_key (
   account INTEGER NOT NULL,
@@ -130,4 +145,6 @@ CREATE TABLE period_key (
 
 -- 1 once an envelope of this row has left under the recipient's lasting key, and so without forward secrecy.
 ALTER TABLE delivery_queue ADD COLUMN lasting_key INTEGER NOT NULL DEFAULT 0;
-`
+`,
+  { period_key: 'kept' },
+)

@@ -35,6 +35,7 @@ export const setups = defineCollection<Setup>({
   subject: 'account',
   schema: setupSchema,
   merge: mergeSetups,
+  repeated: false,
 })
 export const SETUP = 'setup'
 export const MAILBOXES = 2

@@ -1,4 +1,7 @@
-export const pickupMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const pickupMigration = defineMigration(
+  `
 -- An account has something for a node that is not connected. node and name are keyed hashes; sealed is the recipient.
 CREATE TABLE pickup_waiting (
   account INTEGER NOT NULL,
@@ -9,4 +12,6 @@ CREATE TABLE pickup_waiting (
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX pickup_waiting_by_node ON pickup_waiting (node);
-`
+`,
+  { pickup_waiting: 'kept' },
+)

@@ -1,4 +1,7 @@
-export const hostingMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const hostingMigration = defineMigration(
+  `
 -- hash is the SHA-256 of the code. A null quota means no limit.
 CREATE TABLE invite_code (
   id TEXT NOT NULL PRIMARY KEY,
@@ -24,4 +27,6 @@ CREATE TABLE hosted_account (
   pending INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX hosted_account_pending ON hosted_account (pending, invited);
-`
+`,
+  { invite_code: 'kept', hosted_account: 'kept' },
+)

@@ -37,6 +37,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: callSettings,
   merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),
+  repeated: false,
 })
 
 type InputOf<Name extends keyof typeof calls> = z.output<(typeof calls)[Name]['input']>

@@ -18,6 +18,7 @@ export const phoneMembers = defineCollection({
   group: ({ circle }) => circle,
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })
 const keyOf = (circle: string, who: string): string => `${circle} ${who}`
 

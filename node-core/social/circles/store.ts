@@ -50,6 +50,7 @@ export const circles = defineCollection({
   schema: storedCircle,
   merge: circleRule,
   deletionWins: true,
+  repeated: false,
 })
 
 /** Old keys are kept, because a post may arrive days after it was encrypted. */
@@ -60,6 +61,7 @@ export const epochKeys = defineCollection({
   schema: z.object({ circle: circleId, key: symmetricKey, signed: statement.optional() }),
   group: ({ circle }) => circle,
   merge: lastWriter,
+  repeated: false,
 })
 export const epochName = (circle: string, epoch: string): string => `${circle}/${epoch}`
 
@@ -71,6 +73,7 @@ export const joinProofs = defineCollection({
   schema: z.object({ circle: circleId, proof: statement }),
   group: ({ circle }) => circle,
   merge: lastWriter,
+  repeated: false,
 })
 
 const invitation = invitationBody.extend({ id: circleId, from: did, time, accepted: z.boolean() })
@@ -82,6 +85,7 @@ export const invitations = defineCollection({
   schema: invitation,
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })
 
 /** `epoch` and the register's `version` are the latest that the sender, `by`, knew. */
@@ -94,6 +98,7 @@ export const waitingChanges = defineCollection({
   schema: waitingChange,
   group: ({ circle }) => circle,
   merge: lastWriter,
+  repeated: false,
 })
 
 /** Lets a person whom the account invited read its own posts from before their `since`: from a time, and up to an epoch. */
@@ -105,6 +110,7 @@ export const postGrants = defineCollection({
   group: ({ circle }) => circle,
   merge: highest(({ from }) => from),
   deletionWins: true,
+  repeated: false,
 })
 export const grantName = (circle: string, who: string): string => `${circle}/${who}`
 export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who: Did, from: number): void =>
@@ -117,6 +123,7 @@ export const formerCircles = defineCollection({
   subject: { circle: 'key' },
   schema: did,
   merge: lastWriter,
+  repeated: false,
 })
 
 /** By the id of a circle that the account deleted: the removal that each person was sent, for those who lose it in a restore. */
@@ -126,6 +133,7 @@ export const deletedCircles = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ nonce: invitationBody.shape.nonce, versions: z.record(z.string(), count) }),
   merge: (older, newer) => ({ ...newer, versions: { ...older.versions, ...newer.versions } }),
+  repeated: false,
 })
 
 /** The highest wins. The hash decides between lists that two of the owner's computers gave the same version. */
@@ -138,6 +146,7 @@ export const pinLists = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ list: pinsStatement.schema, signed: statement }),
   merge: highest(({ list }) => pinRank(list)),
+  repeated: false,
 })
 
 /** By circle id: how many posts the owner held for this account when it joined. */
@@ -147,6 +156,7 @@ export const expectedPosts = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ posts: count, time }),
   merge: lastWriter,
+  repeated: false,
 })
 
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)

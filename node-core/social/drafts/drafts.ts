@@ -1,6 +1,5 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import type { Sweep } from '../../base/sources/index.ts'
 import type { drafts } from '../../contract/api/social/drafts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isComputerLink } from '../../contract/pairing.ts'
@@ -26,7 +25,7 @@ function grantsAccess(draft: string): boolean {
 }
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
-export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: Pick<Sweep, 'addCache'>): Feature<typeof drafts> {
+export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
   const rules = {
     subject: 'none',
     time: ({ time }: Pick<Draft, 'time'>) => time,
@@ -39,7 +38,6 @@ export function createDrafts(context: ContextWith<'clock' | 'storage'>, sweep: P
     name: 'drafts.note',
     source: { conversations: conversationsOf, withoutText: (draft) => (draft.text ? { ...draft, text: '' } : draft) },
   })
-  sweep.addCache(notes, ({ place }) => place)
 
   /** Error: `not-found` if the place names a closed post or conversation. */
   async function cacheOf(place: string, scope: Scope) {

@@ -1,5 +1,8 @@
+import { defineMigration } from '../../util/define-migration.ts'
+
 /** Operational tables of the ActivityPub bridge. They stay on this node. */
-export const federationMigration = `
+export const federationMigration = defineMigration(
+  `
 -- The RSA key that signs an account's HTTP requests.
 CREATE TABLE actor_key (
   account INTEGER PRIMARY KEY,
@@ -16,9 +19,14 @@ CREATE TABLE activity_ref (
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX activity_ref_by_age ON activity_ref (account, outgoing, stored);
-`
+`,
+  { actor_key: 'kept', activity_ref: 'kept' },
+)
 
-export const deletedActorsMigration = `
+export const deletedActorsMigration = defineMigration(
+  `
 -- Deleted accounts, whose actors answer 410. name is a hash of the DID.
 CREATE TABLE deleted_actor (name BLOB NOT NULL PRIMARY KEY) STRICT, WITHOUT ROWID;
-`
+`,
+  { deleted_actor: 'kept' },
+)

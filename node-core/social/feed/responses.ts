@@ -52,6 +52,7 @@ export const loggedResponses = defineCollection({
   group: groupOf,
   merge: highest(({ revision }) => revision),
   deletionWins: true,
+  repeated: false,
 })
 
 /** The ids of the posts whose replies bring no notification. */
@@ -61,6 +62,7 @@ export const mutedThreads = defineCollection({
   subject: { post: 'key' },
   schema: z.boolean(),
   merge: lastWriter,
+  repeated: false,
 })
 
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`

@@ -21,6 +21,7 @@ export const savedPosts = defineCollection({
   subject: { post: 'key' },
   schema: conversationId,
   merge: lastWriter,
+  repeated: false,
 })
 
 export const savedCopies = (records: Records): Promise<{ post: string; conversation: ConversationId }[]> =>

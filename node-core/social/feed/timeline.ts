@@ -39,6 +39,7 @@ export const loggedPosts = defineCollection({
   sort: ({ at }) => at,
   merge: highest(({ post }) => post.revision),
   deletionWins: true,
+  repeated: false,
 })
 /** A record has only one group, so each list that contains a post gets a small record of its own. */
 const listings = defineCollection({
@@ -49,6 +50,7 @@ const listings = defineCollection({
   group: ({ list }) => list,
   sort: ({ at }) => at,
   merge: lastWriter,
+  repeated: false,
 })
 const settings = defineCollection({
   name: 'feed.retention',
@@ -56,6 +58,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: retention,
   merge: byField<Retention>(),
+  repeated: false,
 })
 
 export const lists = {

@@ -37,4 +37,5 @@ export const accepted = defineCollection({
   schema,
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })

@@ -44,6 +44,7 @@ const issued = defineCollection<Issued>({
   schema,
   sort: ({ created }) => created,
   merge: (older, newer) => (older.usedBy || (older.revoked && !newer.usedBy) ? older : newer),
+  repeated: false,
 })
 /** A phone has asked with the invite, but has not sent its key yet. */
 const isPhoneJoining = ({ usedBy, welcomed }: Issued): boolean => isPhoneFriend(usedBy ?? '') && !welcomed

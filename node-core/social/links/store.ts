@@ -44,6 +44,7 @@ export const uploads = defineCollection<StoredUpload>({
   subject: { post: ({ share }) => share },
   schema: storedUpload,
   merge: highest(({ stage }) => stages.indexOf(stage)),
+  repeated: false,
 })
 
 /** One record, under the key `host`. */
@@ -55,6 +56,7 @@ export const chosenHost = defineCollection({
   schema: z
     .object({ url: z.string(), replies: z.boolean(), lifetime: count.nullable(), plainText: z.boolean().optional() })
     .nullable(),
+  repeated: false,
 })
 
 /** By share, oldest first. */

@@ -30,6 +30,7 @@ export const ownProfile = defineCollection<OwnProfile>({
     // Contacts take only a later profile.
     updated: (older, newer) => Math.max(older, newer) + 1,
   }),
+  repeated: false,
 })
 
 // The collections below are keyed by actor id. `follow` is the id of the follow message.
@@ -47,6 +48,7 @@ export const following = defineCollection({
   group: ({ state }) => state,
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })
 /** `isInvited`: they followed already when they were sent the answer to an invite. */
 export const followers = defineCollection({
@@ -56,6 +58,7 @@ export const followers = defineCollection({
   schema: z.object({ follow: z.string(), isInvited: z.boolean().optional() }),
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })
 /**
  * Followers whom the user removed, with the account's public URL at that time: those on the Fediverse, and invited friends
@@ -67,6 +70,7 @@ export const removedFollowers = defineCollection({
   subject: { person: 'key' },
   schema: z.string(),
   merge: lastWriter,
+  repeated: false,
 })
 export const muted = defineCollection({
   name: 'people.muted',
@@ -74,6 +78,7 @@ export const muted = defineCollection({
   subject: 'everything',
   schema: z.literal(true),
   merge: lastWriter,
+  repeated: false,
 })
 export const blocked = defineCollection({
   name: 'people.blocked',
@@ -81,6 +86,7 @@ export const blocked = defineCollection({
   subject: 'everything',
   schema: z.literal(true),
   merge: lastWriter,
+  repeated: false,
 })
 export const trusted = defineCollection({
   name: 'people.trusted',
@@ -89,6 +95,7 @@ export const trusted = defineCollection({
   schema: z.literal(true),
   merge: lastWriter,
   deletionWins: true,
+  repeated: false,
 })
 
 const knownProfile = remoteProfile.extend({ host: z.string().optional() })
@@ -99,4 +106,5 @@ export const keptProfiles = defineCollection({
   subject: { person: 'key' },
   schema: z.object({ profile: knownProfile.optional() }),
   merge: lastWriter,
+  repeated: false,
 })

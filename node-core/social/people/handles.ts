@@ -2,18 +2,23 @@
  * Decides which local account has a handle. A profile that arrives by sync can name a handle that is taken, so the node
  * records when it first saw each account's current handle, and the earliest claim wins.
  */
+
 import type { Did } from '../../contract/ids.ts'
+import { defineMigration } from '../../util/define-migration.ts'
 import { ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 
-export const handlesMigration = `
+export const handlesMigration = defineMigration(
+  `
 -- name is a keyed hash of the account's current handle.
 CREATE TABLE handle_claim (
   account INTEGER NOT NULL PRIMARY KEY,
   name BLOB NOT NULL,
   claimed INTEGER NOT NULL
 ) STRICT;
-`
+`,
+  { handle_claim: 'kept' },
+)
 const selectClaim = 'SELECT claimed FROM handle_claim WHERE account = ? AND name = ?'
 const saveClaim = `INSERT INTO handle_claim (account, name, claimed) VALUES (?, ?, ?)
   ON CONFLICT (account) DO UPDATE SET name = excluded.name, claimed = excluded.claimed WHERE handle_claim.name <> excluded.name`

@@ -39,6 +39,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: settingsSchema,
   merge: (a, b) => ({ circles: a.circles.filter((id) => b.circles.includes(id)), invisible: a.invisible || b.invisible }),
+  repeated: false,
 })
 
 type Own = {

@@ -32,6 +32,7 @@ export const answeredOffers = defineCollection({
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,
+  repeated: false,
 })
 
 /**

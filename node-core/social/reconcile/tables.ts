@@ -1,7 +1,10 @@
 /** Tables of reconciliation. */
-import type { Query } from '../../ports/storage.ts'
 
-export const reconcileMigration = `
+import type { Query } from '../../ports/storage.ts'
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const reconcileMigration = defineMigration(
+  `
 -- One row per post, reply or tombstone in a scope. scope and name are keyed hashes; head and proof are encrypted.
 CREATE TABLE ledger (
   account INTEGER NOT NULL,
@@ -21,12 +24,17 @@ CREATE TABLE restored (
   started INTEGER,
   sealed BLOB
 ) STRICT;
-`
+`,
+  { ledger: 'kept', restored: 'kept' },
+)
 
-export const restoredLinksMigration = `
+export const restoredLinksMigration = defineMigration(
+  `
 -- One of restoredLinkStates.
 ALTER TABLE restored ADD COLUMN links INTEGER NOT NULL DEFAULT 0;
-`
+`,
+  {},
+)
 /** Whether the user has checked the links that a restore brought back, and if not, whether they open meanwhile. */
 export const restoredLinkStates = { checked: 0, open: 1, closed: 2 } as const
 

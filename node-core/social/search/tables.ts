@@ -1,5 +1,8 @@
 /** Tables of the index of posts, messages and people. A row is deleted in the same transaction as the value that it indexes. */
-export const socialSearchMigration = `
+import { defineMigration } from '../../util/define-migration.ts'
+
+export const socialSearchMigration = defineMigration(
+  `
 -- terms holds the document's id, time and distinct words, and body its text. Both are null for a value without text.
 -- partial: the rest of a long post had not arrived.
 CREATE TABLE record_text (
@@ -28,10 +31,13 @@ CREATE TABLE cached_text (
   FOREIGN KEY (account, name) REFERENCES cached (account, name) ON DELETE CASCADE
 ) STRICT;
 CREATE INDEX cached_text_by_sort ON cached_text (account, collection, sort, name);
-`
+`,
+  { record_text: 'kept', cached_text: 'kept' },
+)
 
 /** The vectors of posts. Like those of conversations, they are encrypted, deleted with their post, and in no copy of the store. */
-export const postVectorsMigration = `
+export const postVectorsMigration = defineMigration(
+  `
 CREATE TABLE record_vector (
   account INTEGER NOT NULL,
   chunk INTEGER NOT NULL,
@@ -47,10 +53,13 @@ CREATE TABLE cached_vector (
   PRIMARY KEY (account, name),
   FOREIGN KEY (account, name) REFERENCES cached (account, name) ON DELETE CASCADE
 ) STRICT;
-`
+`,
+  { record_vector: 'kept', cached_vector: 'kept' },
+)
 
 /** Moves posts and replies to their own index. Their rows are written again in the background. */
-export const postRowsMigration = `
+export const postRowsMigration = defineMigration(
+  `
 DELETE FROM record_text WHERE collection IN ('feed.post', 'feed.response');
 DELETE FROM cached_text;
 -- A post or reply has its number in post_search_document, its facts in terms, and no body.
@@ -58,4 +67,6 @@ ALTER TABLE record_text ADD COLUMN number INTEGER;
 ALTER TABLE cached_text ADD COLUMN number INTEGER;
 CREATE INDEX record_text_by_number ON record_text (account, number) WHERE number IS NOT NULL;
 CREATE INDEX cached_text_by_number ON cached_text (account, number) WHERE number IS NOT NULL;
-`
+`,
+  {},
+)

@@ -16,6 +16,7 @@ const finished = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
+  repeated: false,
 })
 
 const selectRevoked = `SELECT count(*) AS devices, coalesce(sum(kept), 0) AS kept FROM device d WHERE account = ? AND cut IS NOT NULL

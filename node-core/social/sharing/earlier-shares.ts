@@ -20,6 +20,7 @@ const finished = defineCollection({
   subject: 'none',
   schema: z.literal(true),
   merge: lastWriter,
+  repeated: false,
 })
 
 export function signEarlierShares(deps: SharingDeps): FeatureHooks {

@@ -62,6 +62,7 @@ export const shares = defineCollection<StoredShare>({
         ].flat()
       : [],
   merge: shareRule,
+  repeated: false,
 })
 
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */
@@ -72,6 +73,7 @@ export const datedChanges = defineCollection({
   schema: time,
   sort: (at) => at,
   merge: lastWriter,
+  repeated: false,
 })
 
 /** Shares that the home node must look at, and when. */
@@ -82,6 +84,7 @@ export const dueShares = defineCollection({
   schema: z.object({ share: postId, at: time }),
   sort: ({ at }) => at,
   merge: lastWriter,
+  repeated: false,
 })
 
 const progress = z.object({
@@ -130,6 +133,7 @@ export const progresses = defineCollection<Progress>({
   sort: ({ published }) => published ?? 0,
   group: ({ isPublic, circles }) => (isPublic ? 'public' : circles.length > 0 ? 'circle' : undefined),
   merge: mergeProgress,
+  repeated: false,
 })
 
 /** One page of a share's recipients, each with the circle and permissions of their copy (`rightsOf`). */
@@ -140,6 +144,7 @@ export const sentPages = defineCollection({
   schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),
   group: ({ share }) => share,
   merge: (older, newer) => ({ ...newer, recipients: [...new Map([...older.recipients, ...newer.recipients])] }),
+  repeated: false,
 })
 
 /** By circle id: the epoch that shares were last brought up to date with. */
@@ -149,6 +154,7 @@ export const seenEpochs = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
+  repeated: false,
 })
 /** One record: the members of circles who were blocked when shares were last brought up to date. */
 export const seenBlocks = defineCollection({
@@ -157,6 +163,7 @@ export const seenBlocks = defineCollection({
   subject: 'none',
   schema: z.array(z.string()),
   merge: lastWriter,
+  repeated: false,
 })
 export const viewCounts = defineCollection<number>({
   name: 'sharing.views',
@@ -164,6 +171,7 @@ export const viewCounts = defineCollection<number>({
   subject: { post: 'key' },
   schema: count,
   merge: Math.max,
+  repeated: false,
 })
 
 /** One stakeholder's signed answers about one share, oldest first. */
@@ -182,6 +190,7 @@ export const consentHistories = defineCollection({
     const others = older.answers.filter((one) => !newer.answers.some(({ time }) => time === one.time))
     return { ...newer, answers: [...others, ...newer.answers].sort((a, b) => a.time - b.time) }
   },
+  repeated: false,
 })
 
 const receivedRequest = consentAskBody.extend({ id: postId, from: did, time, answer: consentAnswer.nullable() })
@@ -192,6 +201,7 @@ export const consentRequests = defineCollection({
   subject: 'requests',
   schema: receivedRequest,
   merge: lastWriter,
+  repeated: false,
 })
 
 /** Keeps the package of an accepted private post, by post id. */
@@ -202,4 +212,5 @@ export const keptPackages = defineCollection({
   schema: blobId,
   blobs: (blob) => [blob],
   merge: lastWriter,
+  repeated: false,
 })

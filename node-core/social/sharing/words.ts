@@ -11,6 +11,7 @@ const redactedWords = defineCollection<string[]>({
   subject: 'account',
   schema: z.array(z.string()),
   merge: (older, newer) => [...new Set([...older, ...newer])],
+  repeated: false,
 })
 
 export async function wordsOf({ context }: SharingDeps, account: Did): Promise<string[]> {
@@ -27,6 +28,7 @@ const hidingPersonal = defineCollection<boolean>({
   subject: 'account',
   schema: z.boolean(),
   merge: either,
+  repeated: false,
 })
 
 export const hidesPersonal = async ({ context }: SharingDeps, account: Did): Promise<boolean> =>
@@ -47,6 +49,7 @@ const nameAnswers = defineCollection<NameAnswer[]>({
   subject: 'account',
   schema: z.array(nameAnswer),
   merge: withAnswers,
+  repeated: false,
 })
 
 export async function nameAnswersOf({ context }: SharingDeps, account: Did): Promise<NameAnswer[]> {

@@ -13,6 +13,7 @@ export function contextOf(store: TestStore) {
   const context: ContextWith<'accounts' | 'clock' | 'onCommit' | 'records' | 'scheduler' | 'storage'> = {
     accountOf,
     accounts: () => [account],
+    caches: new Map(),
     changes: createChanges({ clock, after: timers().after, onClose: () => {} }),
     clock,
     keysOf: keyring.keysOf,

@@ -1,4 +1,5 @@
 /** Stores the nodes this one replicates with. Their addresses are encrypted. */
+
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { did } from '../../../contract/api/fields.ts'
@@ -7,9 +8,11 @@ import { type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
 import { parsePeerUrl, peerUrlOf } from '../../../contract/peer-url.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
+import { defineMigration } from '../../../util/define-migration.ts'
 
 /** `name`: 16 random bytes. */
-export const nodesMigration = `
+export const nodesMigration = defineMigration(
+  `
 CREATE TABLE other_node (
   account INTEGER NOT NULL,
   name BLOB NOT NULL,
@@ -17,7 +20,9 @@ CREATE TABLE other_node (
   sealed BLOB NOT NULL,
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { other_node: 'kept' },
+)
 
 export interface KnownNode {
   /** 26 characters. */

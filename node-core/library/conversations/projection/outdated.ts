@@ -1,6 +1,8 @@
 /** Lists the conversations that an earlier release's readers produced. `imports/repair.ts` works through them. */
+
 import { snippet } from '../../../contract/library/snippet.ts'
 import type { Transaction } from '../../../ports/storage.ts'
+import { defineMigration } from '../../../util/define-migration.ts'
 import type { ContributionValue } from '../store/content.ts'
 
 /**
@@ -9,19 +11,25 @@ import type { ContributionValue } from '../store/content.ts'
  */
 export const READERS_REVISION = 3
 
-export const outdatedMigration: string = `
+export const outdatedMigration = defineMigration(
+  `
 CREATE TABLE conversation_outdated (
   account INTEGER NOT NULL,
   conversation INTEGER NOT NULL,
   PRIMARY KEY (account, conversation)
 ) STRICT, WITHOUT ROWID;
 INSERT INTO conversation_outdated SELECT account, id FROM conversation;
-`
+`,
+  { conversation_outdated: 'kept' },
+)
 
 /** Lists them again: revision 2 states steps and folders, and 3 documents and files. SQLite needs the WHERE to parse ON CONFLICT. */
-export const allOutdatedMigration: string = `
+export const allOutdatedMigration = defineMigration(
+  `
 INSERT INTO conversation_outdated SELECT account, id FROM conversation WHERE true ON CONFLICT DO NOTHING;
-`
+`,
+  {},
+)
 
 /** No reader makes a snippet. */
 export const isOutdated = ({ source, revision = 0 }: ContributionValue): boolean =>

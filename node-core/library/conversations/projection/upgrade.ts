@@ -7,6 +7,7 @@ import type { Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { documentRoles, type SearchDocument } from '../../../ports/documents.ts'
 import type { Transaction } from '../../../ports/storage.ts'
+import { defineMigration } from '../../../util/define-migration.ts'
 import { importedFacets } from '../facets/facets.ts'
 import { madeBits } from '../facets/made.ts'
 import type { ConversationState } from '../rules.ts'
@@ -21,27 +22,37 @@ import { spilledMessage } from './apply-contribution.ts'
 import { documentsOf, titleDocuments } from './documents.ts'
 
 /** Released migrations hold this, so it never changes. */
-export const releasedReplayMigration: string = `-- Replay the log only where it holds conversations that were skipped because their source was unknown.
+export const releasedReplayMigration = defineMigration(
+  `-- Replay the log only where it holds conversations that were skipped because their source was unknown.
 UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
   SELECT 1 FROM event e JOIN chunk k ON k.id BETWEEN (e.account << 40) + (e.position << 10) AND (e.account << 40) + (e.position << 10) + 1023
   WHERE e.account = projection.account AND e.type = 'library.conversations-imported'
     AND NOT EXISTS (SELECT 1 FROM contribution c WHERE c.account = e.account AND c.chunk = k.id)
     AND NOT EXISTS (SELECT 1 FROM chunk_left l WHERE l.account = e.account AND l.chunk = k.id)
     AND k.sealed IS NOT NULL);
-`
+`,
+  {},
+)
 
 /** A release that adds a source repeats this in its migration. Citus needs the account in the join. */
-export const replayMigration: string = releasedReplayMigration.replace('ON k.id', 'ON k.account = e.account AND k.id')
+export const replayMigration = defineMigration(
+  releasedReplayMigration.replace('ON k.id', 'ON k.account = e.account AND k.id'),
+  {},
+)
 
 /** Merges again where a later copy of a ChatGPT conversation (source 1) may have moved its tool records to a branch. */
-export const omittedRecordsMigration: string = `
+export const omittedRecordsMigration = defineMigration(
+  `
 UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
   SELECT 1 FROM conversation c
   WHERE c.account = projection.account AND c.source = 1 AND c.contributions > 1 AND c.branches > 0);
-`
+`,
+  {},
+)
 
 /** A later change to tokenizing uses `reindexMigration`. */
-export const libraryUpgradeMigration: string = `
+export const libraryUpgradeMigration = defineMigration(
+  `
 -- Conversations whose search documents were written by an older version. 0 stands for standalone notes.
 CREATE TABLE search_outdated (
   account INTEGER NOT NULL,
@@ -50,13 +61,18 @@ CREATE TABLE search_outdated (
 ) STRICT, WITHOUT ROWID;
 INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT account, conversation FROM note;
 
-${releasedReplayMigration}`
+${releasedReplayMigration}`,
+  { search_outdated: 'kept' },
+)
 
 /** Marks every conversation for reindexing, which also derives its date and what it made again. */
-export const reindexMigration: string = `
+export const reindexMigration = defineMigration(
+  `
 DELETE FROM search_outdated;
 INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT account, conversation FROM note;
-`
+`,
+  {},
+)
 
 /** Limits per transaction, so that other writes do not wait long. */
 const STEP = { conversations: 50, characters: 512 * 1024 } as const

@@ -1,5 +1,8 @@
+import { defineMigration } from '../../../util/define-migration.ts'
+
 /** Library tables. All user and provider content is in encrypted columns. */
-export const libraryMigration = `
+export const libraryMigration = defineMigration(
+  `
 -- One row per conversation. Invariant: name is the keyed hash of its id; a deleted one keeps its row, so that nothing brings that incarnation back.
 CREATE TABLE conversation (
   account INTEGER NOT NULL,
@@ -187,5 +190,25 @@ CREATE TABLE blob_awaited (
   pieces BLOB,
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  {
+    conversation: 'kept',
+    conversation_tree: 'kept',
+    contribution: 'kept',
+    vouch: 'kept',
+    import_item: 'kept',
+    undone_import: 'kept',
+    facet: 'kept',
+    tagging: 'kept',
+    note: 'kept',
+    said_chunk: 'kept',
+    blob: 'kept',
+    blob_use: 'kept',
+    blob_orphan: 'kept',
+    chunk_named: 'kept',
+    vouch_awaited: 'kept',
+    chunk_left: 'kept',
+    blob_awaited: 'kept',
+  },
+)
 export const states = { shown: 0, hidden: 1, deleted: 2, awaited: 3 } as const

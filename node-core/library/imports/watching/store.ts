@@ -2,16 +2,19 @@
  * Stores watched folders in local tables, not the replicated log, because paths are machine-specific. Paths are encrypted,
  * and files are identified by keyed hashes.
  */
+
 import { z } from 'zod'
 import type { ErrorCode } from '../../../contract/errors.ts'
 import { catalogue } from '../../../contract/errors.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import { hexOf } from '../../../util/bytes.ts'
+import { defineMigration } from '../../../util/define-migration.ts'
 import type { FolderKind } from './rules.ts'
 
 /** `name`, `file` and `state` are keyed hashes of the folder path, the relative file path and the file's metadata. */
-export const watchingMigration = `
+export const watchingMigration = defineMigration(
+  `
 CREATE TABLE watched_folder (
   account INTEGER NOT NULL,
   name BLOB NOT NULL,
@@ -31,7 +34,9 @@ CREATE TABLE watched_file (
   sealed BLOB,
   PRIMARY KEY (account, folder, file)
 ) STRICT, WITHOUT ROWID;
-`
+`,
+  { watched_folder: 'of this computer', watched_file: 'of this computer' },
+)
 
 export const outcomes = ['taken', 'passed', 'failed'] as const
 export type Outcome = (typeof outcomes)[number]

@@ -1,5 +1,8 @@
+import { defineMigration } from '../../../util/define-migration.ts'
+
 /** A vector reveals its text. So it is encrypted, deleted with its conversation, and left out of every copy of the store. */
-export const conversationVectorsMigration = `
+export const conversationVectorsMigration = defineMigration(
+  `
 -- version: the conversation's, when its opening was last read. sealed holds the vector, unless there was no text.
 CREATE TABLE conversation_vector (
   account INTEGER NOT NULL,
@@ -9,4 +12,6 @@ CREATE TABLE conversation_vector (
   PRIMARY KEY (account, conversation)
 ) STRICT;
 CREATE INDEX conversation_vector_version ON conversation_vector (account, conversation, version);
-`
+`,
+  { conversation_vector: 'kept' },
+)

@@ -30,6 +30,7 @@ export const outboxMessages = defineCollection({
   group: ({ id }) => id,
   sort: (message) => message.time,
   merge: (older, newer) => ({ ...newer, to: newer.to.filter((one) => older.to.includes(one)) }),
+  repeated: false,
 })
 
 /** By the key of a tracked message, while it has failed for a recipient, awaits a receipt or is overdue. */
@@ -47,6 +48,7 @@ export const outcomes = defineCollection({
   }),
   group: ({ id }) => id,
   merge: lastWriter,
+  repeated: false,
 })
 
 /** By the key of a counted message: the recipients who have confirmed it. It outlives the message. */
@@ -65,4 +67,5 @@ export const confirmations = defineCollection({
     const lastingKey = [...new Set([...(older.lastingKey ?? []), ...(newer.lastingKey ?? [])])]
     return { ...newer, by: [...new Set([...older.by, ...newer.by])], ...(lastingKey.length > 0 && { lastingKey }) }
   },
+  repeated: false,
 })
