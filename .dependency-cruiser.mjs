@@ -134,7 +134,7 @@ export default {
       from: {
         path: `^node-core/${anyFeatureLayer}/`,
         pathNot: [
-          '^node-core/social/(membership|circles|copies|reconcile|older-nodes)/',
+          '^node-core/social/(membership|circles|copies|reconcile)/',
           '^node-core/social/messages/(deps|restored)\\.ts$',
           test,
         ],

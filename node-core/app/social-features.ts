@@ -174,13 +174,6 @@ export const socialFeatures = networkFeatures
       })
     },
   })
-  .add('olderNodes', {
-    async create(context, { delivery, membership, reconcile, people, circles, messages }) {
-      const { supportOlderNodes } = await import('../social/older-nodes/older-nodes.ts')
-      const steps = { relations: people.relationSteps, lists: circles.listSteps, chats: messages.chatSteps }
-      return supportOlderNodes(context, { delivery, membership, reconcile, ...steps })
-    },
-  })
   .add('feed', {
     hosted: ['feed', 'retention.get'],
     async create(

@@ -13,6 +13,7 @@ import { openApi } from '../../node-core/contract/http/openapi.ts'
 import { releasedReplayMigration, replayMigration } from '../../node-core/library/conversations/projection/upgrade.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { releases } from '../kit/nodes/released-node.ts'
 import { breakingChanges } from './breaking-changes.ts'
 import { snapshot } from './snapshot.ts'
 
@@ -38,10 +39,6 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
   )
 
   const released = gunzipSync(readFileSync(fixture('openapi.json.gz'))).toString()
-  it('has no breaking change in the current OpenAPI document compared with that release’s', () => {
-    const before = JSON.parse(released)
-    expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
-  })
   it('is followed by a migration that replays the log, if a source has been added since', () => {
     const folder = testFolder()
     execFileSync('tar', ['-xzf', fixture('store.tar.gz'), '-C', folder])
@@ -54,12 +51,21 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     expect(schema).toBeGreaterThan(0)
     expect(replays ? [] : allSources.filter((source) => !released.includes(`"${source}"`))).toEqual([])
   })
+})
+
+describe('the OpenAPI document of the current release', () => {
+  const version = Object.keys(releases).at(-1) ?? ''
+  const released = gunzipSync(readFileSync(join(import.meta.dirname, version, 'openapi.json.gz'))).toString()
+  it('has no breaking change in today’s document', () => {
+    const before = JSON.parse(released)
+    expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
+  })
   it.each([
     ['a moved route', '"/api/v1/snippets"', '"/api/v1/clips"'],
     ['a renamed field', '"lastSynced"', '"synced"'],
     ['a removed enum value', '"chatgpt",', ''],
     ['a new required input', '"required":["text"]', '"required":["text","title"]'],
-  ])('detects the edit “%s” as a breaking change to that release’s OpenAPI document', (_, from, to) => {
+  ])('detects the edit “%s” as a breaking change', (_, from, to) => {
     expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
   })
 })

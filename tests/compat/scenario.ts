@@ -108,8 +108,6 @@ export function constructedSamples(
   const { package: ref } = sent('consent.ask')
   const { blob } = ref as { blob: string }
   const { mls: sealed, ...header } = sent('chats.data')
-  const { key, members, signed = bytes(200) } = sent('circle.update')
-  const signedEpoch = { signed, key, members, joined: bytes(200) }
   const actor = 'https://social.example/users/ada'
   return {
     'calls.missed': { body: { id: chat, kind: 'audio' } },
@@ -118,20 +116,14 @@ export function constructedSamples(
     'catch-up.summary': { body: bytes(200) },
     'chats.delete': { body: { chat, message: chat } },
     'chats.first': { body: { ...header, roster: sent('chats.roster'), sealed } },
-    'chats.get-roster': { body: { chat }, reply: bytes(200) },
     'chats.phone': { body: { key: 'key', text: 'To a phone', files: [], replyTo: 'other' } },
     'chats.resend': { body: { chat, after: 0, at: sent('chats.data')['at'] } },
-    'chats.restored': { body: { known: [chat] } },
     'circle.anonymous-post': { body: { nonce, id: circle, time: 1_750_000_000_000, text: 'From a member' } },
     'circle.cards': { body: { nonce, cards: [card] } },
     'circle.credential': { body: { nonce, epoch, number: 1, publicKey: bytes(96), signature: bytes(80) } },
-    'circle.get-roster': { body: { circle }, reply: { epoch: signedEpoch, cards: [card] } },
-    'circle.key': { body: signedEpoch },
-    'circle.key-wanted': { body: { circle, epoch } },
     'circle.pins': { body: { circle, signed: bytes(200) } },
     'circle.pins-statement': { body: { circle, version: 1, posts: [circlePost] } },
     'circle.removing': { body: { circle, who: verifyCard(card, Date.now()).account, epoch: 1, version: 1 } },
-    'circle.refresh': { body: { circle } },
     'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },
     'delivery.ask': { body: { requests: [{ type: 'post.fetch', body: bytes(20) }] } },
     'delta-chat.again': { body: { kind: 'reply', id: 'id', post: circlePost, isDeletion: true } },
@@ -154,14 +146,8 @@ export function constructedSamples(
     'federation.moved': { body: { from: 'https://old.example' } },
     'federation.quote-answer': { body: { post: circlePost, actor, quote: `${actor}/1`, request: `${actor}/2`, allowed: true } },
     'people.block': { body: { active: true } },
-    'people.get-relations': { body: {}, reply: [{ proof: bytes(200), follow: chat }] },
     'people.move': { body: { target: actor } },
     'post.fetch': { body: { id: circlePost }, reply: sent('post.publish') },
     'post.ticket': { body: { id: circlePost, blob }, reply: 'ticket' },
-    'reconcile.compare': { body: { scope: circle, nodes: [{ prefix: 'a', children: bytes(96) }] }, reply: [5] },
-    'reconcile.fetch': {
-      body: { scope: circle, prefixes: ['a'], have: bytes(12), after: '' },
-      reply: { items: [{ id: circlePost, version: 1, removed: false, body: bytes(200) }], more: false },
-    },
   }
 }

@@ -20,6 +20,19 @@ import { socialSnapshot } from './snapshot.ts'
 
 const kinds = await wireKinds(join(import.meta.dirname, '../..'))
 
+/** Only nodes up to 0.2.0 used these. */
+const droppedTypes = new Set([
+  'chats.get-roster',
+  'chats.restored',
+  'circle.get-roster',
+  'circle.key',
+  'circle.key-wanted',
+  'circle.refresh',
+  'people.get-relations',
+  'reconcile.compare',
+  'reconcile.fetch',
+])
+
 describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dirname))(
   'compatibility of social data with release %s',
   (release) => {
@@ -155,7 +168,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       }
     })
 
-    it.each(Object.entries(samples))(
+    it.each(Object.entries(samples).filter(([type]) => !droppedTypes.has(type)))(
       'parses that release’s node-to-node message of type %s without losing any field',
       (type, { body, reply }) => {
         const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
@@ -175,9 +188,6 @@ it('has a way to recover each message that asks for no receipt, in case its reci
     'circle.removing': 'Catching up compares the removals that wait for the owner.',
     'feed.member-reply': 'Catching up compares the replies, and the post’s author passes them on.',
     'feed.member-reply-delete': 'Catching up compares the replies, and the post’s author passes on the deletion.',
-    'circle.key-wanted': 'Only nodes without period keys get it.',
-    'circle.key': 'Only nodes without period keys get it.',
-    'chats.restored': 'Only nodes without period keys get it.',
   }
   const betweenNodes = [...kinds.values()].filter(({ type }) => !/^(federation|delta-chat)\./.test(type))
   expect(betweenNodes.flatMap(({ type, optional }) => (optional ? type : [])).sort()).toEqual(Object.keys(recovered).sort())

@@ -1,9 +1,9 @@
 /** Invites and joins between a released node and a current one. */
 import { expect, it } from 'vitest'
-import { connectedToMail, mailMachine, mailNode, soon, trusting } from '../kit/mail/nodes.ts'
+import { connectedToMail, mailNode, soon, trusting } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
+import { releasedMachine } from '../kit/nodes/released-node.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 import { publish } from '../kit/social/feed.ts'
@@ -11,41 +11,14 @@ import { publish } from '../kit/social/feed.ts'
 const feedOf = async ({ call }: Pick<ProcessNode, 'call'>) => (await call('feed.list', {})).items.map(({ id }) => id)
 const messagesOf = async ({ call }: Pick<ProcessNode, 'call'>) => (await call('chats.messages', {})).items
 
-it('a release without mailboxes accepts an invite and a card that carry mail addresses', async (context) => {
-  for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
-  await using relay = await mailRelay()
-  await using current = await userOn(await mailMachine([relay]), 'current', undefined, { mail: true })
-  await using released = await userOn(await releasedMachine({}, '4f3a13ca'), 'released')
-  await connectedToMail(current, 1)
-  const { link } = await current.call('invites.create', {})
-  expect(Buffer.from(link.slice('vivim://invite/'.length), 'base64url').toString()).toContain(`@[${relay.ip}]`)
-  expect(await released.call('invites.accept', { text: link })).toMatchObject({ state: 'connected' })
-  const { id } = await current.call('shares.create', { comment: 'Hello', policy: { people: [released.did] } })
-  await expect.poll(() => feedOf(released)).toContain(id)
-  expect(relay.submitted).toEqual([])
-})
-
-it.for([
-  ['0.2.0', 'released'],
-  ['0.2.0', 'current'],
-  ['0.3.0', 'released'],
-  ['0.4.0', 'current'],
-  ['0.5.0', 'released'],
-  ['0.6.0', 'current'],
-  ['0.7.0', 'released'],
-] as const)(
-  'joins, shares, chats and revokes with %s by mail alone when the %s node invites',
-  async ([version, who], context) => {
+it.for(['released', 'current'])(
+  'joins, shares, chats and revokes with the release by mail alone when the %s node invites',
+  async (who, context) => {
     for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
     await using relay = await mailRelay()
     // Neither address can be reached, so mail is the only route.
     const settings = { mail: true, publicUrl: 'https://127.0.0.1:1' }
-    await using released = await userOn(
-      await trusting([relay], await releasedMachine({}, releases[version])),
-      'released',
-      undefined,
-      settings,
-    )
+    await using released = await userOn(await trusting([relay], await releasedMachine()), 'released', undefined, settings)
     await using current = await mailNode('current', [relay], { settings: { publicUrl: 'https://127.0.0.1:2' } })
     await connectedToMail(released, 1)
     const [inviter, friend] = who === 'released' ? [released, current] : [current, released]
@@ -76,9 +49,9 @@ it.for([
   },
 )
 
-it('gives a released node the posts since its invitation after it joins, and a newcomer’s post after the owner confirms', async (context) => {
+it('gives a released node the posts since its invitation after it joins, and a newcomer’s post once the owner is back', async (context) => {
   await requires(context, 'release')
-  await using old = await userOn(await releasedMachine({}, releases['0.2.0']), 'old')
+  await using old = await userOn(await releasedMachine(), 'old')
   await using owner = await socialNode({ handle: 'owner' })
   await using newcomer = await socialNode({ handle: 'newcomer' })
   const { id: circle } = await owner.call('circles.create', { name: 'Family' })
@@ -86,7 +59,6 @@ it('gives a released node the posts since its invitation after it joins, and a n
   await publish(owner, 'Before the invitation', policy)
   await owner.call('circles.invite', { circle, who: await old.invite() })
   const welcome = await publish(owner, 'Welcome', policy)
-  expect(await owner.call('shares.get', { share: welcome })).toMatchObject({ noRecipients: 'invited' })
   await old.call('circles.accept', { circle })
   await expect.poll(() => feedOf(old)).toEqual([welcome])
 

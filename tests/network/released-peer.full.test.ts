@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
+import { releasedMachine } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -45,7 +45,7 @@ async function shareInCircle(owner: ProcessNode, member: ProcessNode) {
   }
 }
 
-/** A release before 0.2.0 gets a growing share as ordinary edits, and not every one of them. */
+/** A growing share travels as additions. */
 async function growShare(author: ProcessNode, old: ProcessNode) {
   const session = claudeSession(join(author.machine.folder, 'home'))
   session.turn('Why are there tides?', 'The moon pulls. '.repeat(4000))
@@ -61,12 +61,6 @@ async function growShare(author: ProcessNode, old: ProcessNode) {
   await expect.poll(lastText).toBe('Two.')
   await add('Three.')
   await expect.poll(lastText).toBe('Three.')
-  await add('Four.')
-  await author.machine.done(['reply', id, 'Note this', '--quote', 'Two.'])
-  await expect.poll(async () => (await old.call('feed.thread', { id })).replies).toMatchObject([{ text: 'Note this' }])
-  expect(await lastText()).toBe('Three.')
-  await author.call('shares.edit', { share: id, redact: ['moon'] })
-  await expect.poll(lastText).toBe('Four.')
 }
 
 async function chatInGroup(owner: ProcessNode, member: ProcessNode) {
@@ -96,22 +90,12 @@ async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string
   await expect.poll(latest).toMatchObject([{ id: message, text: '' }, { id: question }])
 }
 
-it.for([
-  [releases['0.9.0'], 'libp2p'],
-  [releases['0.8.0'], 'https'],
-  [releases['0.7.0'], 'libp2p'],
-  [releases['0.6.0'], 'https'],
-  [releases['0.5.0'], 'libp2p'],
-  [releases['0.4.0'], 'libp2p'],
-  [releases['0.3.0'], 'https'],
-  [releases['0.2.0'], 'libp2p'],
-  ['4f3a13ca', 'https'],
-] as const)(
-  'exchanges follows, shares, replies, revocations and chats with a node of release %s over the transport %s',
-  async ([commit, transport], context) => {
+it.for(['https', 'libp2p'] as const)(
+  'exchanges follows, shares, replies, revocations and chats with the release over the transport %s',
+  async (transport, context) => {
     const flags = transports[transport]
     await requires(context, 'release')
-    await using old = await userOn(await releasedMachine({}, commit), 'old', flags)
+    await using old = await userOn(await releasedMachine(), 'old', flags)
     await using current = await userOn(await newMachine(), 'current', flags)
 
     // The release must be able to read the invite that it is given.
@@ -128,9 +112,9 @@ it.for([
     }
     for (const [one, other] of pairs) {
       await shareInCircle(one, other)
+      await growShare(one, other)
       await changeMessages(one, other, await chatInGroup(one, other))
     }
-    if (commit === '4f3a13ca') await growShare(current, old)
     expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
     expect((await current.call('reconcile.status', {})).problems).toEqual([])
     await expect

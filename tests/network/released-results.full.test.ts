@@ -1,4 +1,4 @@
-/** Shares with documents and sources, beside releases 0.7.0 and 0.8.0. */
+/** Shares with documents and sources, beside the release, and after an upgrade from 0.7.0. */
 import { cpSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,9 +18,9 @@ vi.setConfig({ testTimeout: 240_000 })
 const url = 'https://plots.example/leeks'
 const cited = said('Sow in April.', { citations: [webPage(url, 'Leeks', 13)] })
 
-it('passes a post with its facts and its card through a member on 0.7.0', async (context) => {
+it('passes a post with its facts and its card through a member on the release', async (context) => {
   await requires(context, 'release')
-  await using old = await userOn(await releasedMachine({}, releases['0.7.0']), 'old')
+  await using old = await userOn(await releasedMachine(), 'old')
   await using author = await socialNode({ handle: 'author' })
   await using late = await socialNode({ handle: 'late' })
   const circle = await circleOf(author, 'Growers', [])
@@ -60,9 +60,9 @@ it('passes a post with its facts and its card through a member on 0.7.0', async 
 
 const doubted = ['When?', [version('Sow **leeks** first.', { doubt: 'unmatched-edit' }), upload]]
 
-it.for(['0.7.0', '0.8.0'] as const)('opens an invite file with facts on %s, which knows the author', async (release, context) => {
+it('opens an invite file with facts on the release, which knows the author', async (context) => {
   await requires(context, 'release')
-  await using old = await userOn(await releasedMachine({}, releases[release]), 'old')
+  await using old = await userOn(await releasedMachine(), 'old')
   await using author = await socialNode({ handle: 'author' })
   await old.call('invites.accept', { text: (await author.call('invites.create', {})).link })
   const { id, invite } = await author.call('shares.invite', { items: [await importTurns(author, 'Leeks', doubted, 'claude')] })
@@ -90,10 +90,10 @@ it.for(['0.8.0', 'this release'])('opens an invite file with facts from a known 
 })
 
 it.for(['zlib', 'none'])(
-  'opens a hosted link with its picture and replies on 0.8.0, with compression %s',
+  'opens a hosted link with its picture and replies on the release, with compression %s',
   async (compression, context) => {
     await requires(context, 'release')
-    await using old = await userOn(await releasedMachine({}, releases['0.8.0']), 'old')
+    await using old = await userOn(await releasedMachine(), 'old')
     await using author = await socialNode({ handle: 'author' })
     await using host = await linkHost()
     host.settings.compression = compression

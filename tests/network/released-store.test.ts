@@ -118,17 +118,3 @@ describe.for(['Node', 'Electron'])('0.5.0 in %s', (engine) => {
     }
   })
 })
-
-it('writes an export with stars that 0.5.0 imports, notes included', async (context) => {
-  await requires(context, 'release')
-  await using ada = await userOn(await newMachine(), 'ada')
-  const { id: conversation } = await ada.call('library.capture', { text: 'Walnuts ripen in October.' })
-  for (const { id } of (await ada.call('conversations.units', { conversation })).items)
-    await ada.call('stars.add', { target: id })
-  await ada.call('notes.create', { target: conversation, text: 'Or in September.' })
-  const path = join(ada.machine.folder, 'export.zip')
-  await ada.machine.done(['export', path])
-  await using old = await releasedMachine({}, releases['0.5.0'])
-  await old.done(['import', path])
-  expect((await old.done(['note', 'list'])).stdout).toContain('Or in September.')
-})

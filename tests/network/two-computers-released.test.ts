@@ -9,65 +9,52 @@ import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 import { textsOn } from './simulator/computer-world.ts'
 
-it.for(['0.2.0', '0.4.0', '0.8.0'] as const)(
-  'chats with a friend on %s after switching to a current computer and to a released one',
-  {
-    timeout: 300_000,
-  },
-  async (version, context) => {
-    for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
-    await using relay = await mailRelay()
-    // That address cannot be reached, so friends have only mail.
-    const settings = { mail: true, publicUrl: 'https://127.0.0.1:1' }
-    await using friend = await userOn(
-      await trusting([relay], await releasedMachine({}, releases[version])),
-      'bo',
-      undefined,
-      settings,
-    )
-    await using desktop = await userOn(await mailMachine([relay]), 'ada', undefined, settings)
-    for (const node of [friend, desktop]) await connectedToMail(node, 1)
-    await friend.call('people.follow', { who: await desktop.invite() })
-    await desktop.call('people.follow', { who: await friend.invite() })
-    const { id: chat } = await friend.call('chats.open', { who: desktop.did })
-    const written: string[] = []
-    async function talkFrom(computer: ProcessNode): Promise<void> {
-      await computer.call('delivery.set-home', {})
-      await computer.call('chats.open', { who: friend.did })
-      for (const { call } of [computer, friend])
-        written.push((await call('chats.send', { chat, text: `Message ${written.length}` })).text)
-      for (const node of [computer, friend]) await soon(() => textsOn(node)).toEqual(written)
-    }
-    async function addComputer(machine: Machine): Promise<ProcessNode> {
-      await followNode(machine, desktop.machine, desktop.origin)
-      return await userOn(machine, 'ada', undefined, settings)
-    }
-    await talkFrom(desktop)
+it('chats with a friend on the release after switching to a current computer and to a released one', {
+  timeout: 300_000,
+}, async (context) => {
+  for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
+  await using relay = await mailRelay()
+  // That address cannot be reached, so friends have only mail.
+  const settings = { mail: true, publicUrl: 'https://127.0.0.1:1' }
+  await using friend = await userOn(await trusting([relay], await releasedMachine()), 'bo', undefined, settings)
+  await using desktop = await userOn(await mailMachine([relay]), 'ada', undefined, settings)
+  for (const node of [friend, desktop]) await connectedToMail(node, 1)
+  await friend.call('people.follow', { who: await desktop.invite() })
+  await desktop.call('people.follow', { who: await friend.invite() })
+  const { id: chat } = await friend.call('chats.open', { who: desktop.did })
+  const written: string[] = []
+  async function talkFrom(computer: ProcessNode): Promise<void> {
+    await computer.call('delivery.set-home', {})
+    await computer.call('chats.open', { who: friend.did })
+    for (const { call } of [computer, friend])
+      written.push((await call('chats.send', { chat, text: `Message ${written.length}` })).text)
+    for (const node of [computer, friend]) await soon(() => textsOn(node)).toEqual(written)
+  }
+  async function addComputer(machine: Machine): Promise<ProcessNode> {
+    await followNode(machine, desktop.machine, desktop.origin)
+    return await userOn(machine, 'ada', undefined, settings)
+  }
+  await talkFrom(desktop)
 
-    await using laptop = await addComputer(await mailMachine([relay]))
-    await connectedToMail(laptop, 1)
-    await desktop.stop()
-    await talkFrom(laptop)
-    await laptop.stop()
-    await desktop.start()
-    await soon(() => textsOn(desktop)).toEqual(written)
+  await using laptop = await addComputer(await mailMachine([relay]))
+  await connectedToMail(laptop, 1)
+  await desktop.stop()
+  await talkFrom(laptop)
+  await laptop.stop()
+  await desktop.start()
+  await soon(() => textsOn(desktop)).toEqual(written)
 
-    await using released = await addComputer(await trusting([relay], await releasedMachine({}, releases[version])))
-    await talkFrom(released)
-    await soon(() => textsOn(desktop)).toEqual(written)
-    // A computer on 0.2.0 exchanges no mail with the others.
-    await soon(async () => (await desktop.call('computers.list', {})).items).toHaveLength(version === '0.2.0' ? 1 : 2)
-    const { items } = await desktop.call('computers.list', {})
-    expect(items.filter(({ lastingKey }) => lastingKey)).toHaveLength(version === '0.2.0' ? 0 : 1)
+  await using released = await addComputer(await trusting([relay], await releasedMachine()))
+  await talkFrom(released)
+  await soon(() => textsOn(desktop)).toEqual(written)
+  await soon(async () => (await desktop.call('computers.list', {})).items).toHaveLength(2)
+  const { items } = await desktop.call('computers.list', {})
+  expect(items.filter(({ lastingKey }) => lastingKey)).toEqual([])
 
-    await desktop.call('delivery.set-home', {})
-    const { id: share } = await desktop.call('shares.create', { comment: 'Hello', policy: { people: [friend.did] } })
-    await soon(async () => (await desktop.call('shares.get', { share })).delivery).toMatchObject({
-      state: 'delivered',
-      lastingKey: [{ id: friend.did }],
-    })
-  },
-)
+  await desktop.call('delivery.set-home', {})
+  const { id: share } = await desktop.call('shares.create', { comment: 'Hello', policy: { people: [friend.did] } })
+  await soon(async () => (await desktop.call('shares.get', { share })).delivery).toMatchObject({ state: 'delivered' })
+})
 
 it('stops using the lasting key for a computer that is upgraded from 0.8.0', { timeout: 300_000 }, async (context) => {
   for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)

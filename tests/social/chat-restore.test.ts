@@ -3,11 +3,11 @@
 import { expect, it } from 'vitest'
 import { chatRecords } from '../../node-core/social/messages/collections.ts'
 import { joinMessage, rosterStatement } from '../../node-core/social/messages/wire.ts'
-import { restoredMessage } from '../../node-core/social/older-nodes/messages.ts'
 import { pack, pageMessage } from '../../node-core/social/reconcile/messages.ts'
 import { codeOf } from '../kit/error-code.ts'
 import { text } from '../kit/social/messaging.ts'
 import { deliveryAt, setUpFriends, textsAt } from '../kit/social/simulated-chats.ts'
+import { suppliedFor } from '../kit/social/summaries.ts'
 import { DAY, HOUR } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
@@ -43,8 +43,7 @@ it('returns chats through mailboxes to an account that was recovered from its ph
 it('invites nobody to a group who only claims to have lost it', async () => {
   await using world = await start()
   const { ada, di, group } = world
-  const { context, delivery } = nodeOf(di)
-  await context.records(di.did).update((batch) => delivery.send(batch, di.did, restoredMessage, { known: [] }, [ada.did]))
+  await suppliedFor(di, ada, { 'chat-numbers': { chats: [], wantsLost: true } })
   await world.wait(1000)
   await expect(di.call('chats.get', { chat: group })).rejects.toMatchObject({ code: 'not-found' })
 })

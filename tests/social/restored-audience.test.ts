@@ -1,10 +1,10 @@
 /** The audience of shares and circles after their author's restore. */
 
 import { expect, it } from 'vitest'
-import { fetchRequest } from '../../node-core/social/older-nodes/messages.ts'
 import { pairScope } from '../../node-core/social/reconcile/index.ts'
 import { pack, pageRequest } from '../../node-core/social/reconcile/messages.ts'
 import { feedIds } from '../kit/social/feed.ts'
+import { noItemsIn, suppliedFor } from '../kit/social/summaries.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
 it('does not add a non-recipient to a share’s audience when they return a copy to an author restored from a backup', async () => {
@@ -14,10 +14,9 @@ it('does not add a non-recipient to a share’s audience when they return a copy
   await wait(1000)
   const { id: share } = await ada.call('shares.create', { comment: 'For Bo', policy: { people: [bo.did] } })
   await wait(1000)
-  const everything = { scope: pairScope('direct', ada.did, bo.did), prefixes: [''], have: new Uint8Array(), after: '' }
-  const copy = await bo.node?.delivery.request(bo.did, ada.did, fetchRequest, everything)
-  expect(copy?.items).toHaveLength(1)
-  const item = { ...copy?.items[0], scope: pairScope('direct', ada.did, cy.did) }
+  const copies = await suppliedFor(bo, ada, noItemsIn(pairScope('direct', ada.did, bo.did)))
+  expect(copies).toHaveLength(1)
+  const item = { ...(copies[0] as object), scope: pairScope('direct', ada.did, cy.did) }
   cy.node?.delivery.answer(pageRequest, () => pack({ id: '', number: 0, parts: [['items', item]], isLast: true }))
 
   await ada.restore(backup, phrase)

@@ -2,10 +2,9 @@
 
 import { expect, it } from 'vitest'
 import { circleUpdate } from '../../node-core/social/circles/messages.ts'
-import { circleRefresh, keyOffered, keyWanted } from '../../node-core/social/older-nodes/messages.ts'
 import { codeOf } from '../kit/error-code.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
-import { sendDirectly } from '../kit/social/crafted.ts'
+import { keysSupplied } from '../kit/social/summaries.ts'
 import { heldAt, prepareVisits } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
@@ -99,10 +98,8 @@ it('gives no key to a member who asks for it during a hold', async () => {
   await di.start()
   const { delivery } = nodeOf(di)
   delivery.on(circleUpdate, ({ body }) => void keys.push(body.key))
-  delivery.on(keyOffered, ({ body }) => void keys.push(body.key))
   async function keysAfterAsking(): Promise<number> {
-    await sendDirectly(di, ada, circleRefresh, { circle })
-    await sendDirectly(di, ada, keyWanted, { circle, epoch: circle })
+    keys.push(...(await keysSupplied(di, ada, circle)))
     await world.settle()
     return keys.length
   }

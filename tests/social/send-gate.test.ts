@@ -7,12 +7,12 @@ import { expect, it } from 'vitest'
 import { postMessage } from '../../node-core/social/circles/anonymous/store.ts'
 import { threadRequest } from '../../node-core/social/feed/messages.ts'
 import { typingRequest } from '../../node-core/social/messages/wire.ts'
-import { compareRequest } from '../../node-core/social/older-nodes/messages.ts'
 import { announce } from '../../node-core/social/presence/messages.ts'
 import { postFetch } from '../../node-core/social/sharing/messages.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 import { sdpWith } from '../kit/social/realtime.ts'
+import { noItemsIn, suppliedFor } from '../kit/social/summaries.ts'
 import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
@@ -69,7 +69,7 @@ it('holds an anonymous post, but not its deletion, while a restored owner’s li
   expect(late).toEqual([])
 })
 
-it('shows no typing, presence or list of posts to a member during a hold', async () => {
+it('shows no typing, presence or new post to a member during a hold', async () => {
   await using world = await start()
   const { bo, cy, visit } = world
   const seen: string[] = []
@@ -86,20 +86,19 @@ it('shows no typing, presence or list of posts to a member during a hold', async
     })
     await bo.call('presence.set', { online: true, circles: [circle] })
     await bo.call('chats.typing', { chat })
-    await delivery.request(cy.did, bo.did, compareRequest, { scope: `circle ${circle}`, nodes: [] }).then(
-      () => seen.push('list'),
-      ({ code }) => seen.push(code),
-    )
+    const id = await post(bo)
+    await world.settle()
+    if (JSON.stringify(await suppliedFor(cy, bo, noItemsIn(`circle ${circle}`))).includes(id)) seen.push('post')
   }
   await visit(bo, async () => {
     await meet()
-    await expect.poll(() => seen.toSorted()).toEqual(['list', 'presence', 'typing'])
+    await expect.poll(() => seen.toSorted()).toEqual(['post', 'presence', 'typing'])
   })
   await cy.stop()
   seen.length = 0
   await world.wait(25 * DAY)
   await visit(bo, meet)
-  expect(seen).toEqual(['members-awaited'])
+  expect(seen).toEqual([])
 })
 
 it('uploads a file again for 90 days for someone who asked, and never for someone who did not', async () => {

@@ -3,7 +3,6 @@ import {
   type CallToolResult,
   createMcpHandler,
   isLegacyRequest,
-  type JSONRPCMessage,
   McpServer,
   WebStandardStreamableHTTPServerTransport,
 } from '@modelcontextprotocol/server'
@@ -54,13 +53,6 @@ export function createMcpServer(
   return server
 }
 
-/** Programs written against earlier releases expect a failed result for a tool that is not listed. The SDK sends an error. */
-function withMissingToolAsResult(message: JSONRPCMessage): JSONRPCMessage {
-  if (!('error' in message) || message.id === undefined || !/^Tool .* not found$/.test(message.error.message)) return message
-  const text = `MCP error ${message.error.code}: ${message.error.message}`
-  return { jsonrpc: '2.0', id: message.id, result: { isError: true, content: [{ type: 'text', text }] } }
-}
-
 /** Answers one request, of MCP 2026-07-28 or of an earlier revision. The answer is JSON, and nothing stays open. */
 export async function answerMcp(server: McpServer, request: Request, parsedBody: unknown): Promise<Response> {
   if (!(await isLegacyRequest(request, parsedBody))) {
@@ -69,8 +61,6 @@ export async function answerMcp(server: McpServer, request: Request, parsedBody:
   }
   // The handler's own fallback would answer these with an event stream.
   const transport = new WebStandardStreamableHTTPServerTransport({ enableJsonResponse: true })
-  const send = transport.send.bind(transport)
-  transport.send = (message, options) => send(withMissingToolAsResult(message), options)
   await server.connect(transport)
   return await transport.handleRequest(request, { parsedBody }).finally(() => server.close())
 }

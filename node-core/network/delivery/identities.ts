@@ -166,7 +166,10 @@ export function createIdentities(
     // Only additions count, because tunnels and relays are missing for a moment after each start.
     const added = (['urls', 'relays'] as const).some((kind) => current[kind].some((one) => !home[kind].includes(one)))
     const hasMoved = added || mailText(home.mail) !== mailText(await mailboxesOf(account))
-    return hasMoved || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term) || home.isOutranked === true
+    // The account's other nodes sign cards with the stored list.
+    const isUpdated = supportedHere.some((addition) => !home.supports?.includes(addition))
+    if (hasMoved || isUpdated) return true
+    return home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term) || home.isOutranked === true
   }
 
   /** Any node can sign. Its card points at the home node, and never outranks that node's own card. */

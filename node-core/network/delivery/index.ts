@@ -17,6 +17,7 @@ export type {
   Bridge,
   Contact,
   Delivery,
+  GroupOfEarlier,
   Mailboxes,
   Outgoing,
   Purpose,

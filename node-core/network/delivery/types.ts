@@ -43,7 +43,7 @@ export interface Contact extends Addresses {
   readonly periods?: Periods | undefined
   readonly prekey?: Prekey | undefined
   readonly mail?: Mailboxes | undefined
-  /** The additions to the protocol that the home node understands. Only `social/older-nodes` reads it. */
+  /** The additions to the protocol that the home node understands. */
   readonly supports?: readonly string[] | undefined
   readonly sequence: number
   /** The signed card. */
@@ -167,15 +167,8 @@ export interface SendGate {
   settled(account: Did, groups: readonly string[], options?: { isUserWaiting?: boolean }): Promise<void>
 }
 
-/** How the outbox deals with earlier releases. */
-export interface OlderNodeRules {
-  /** The group of a queued message that names none, because an earlier release wrote it. */
-  groupOf(account: Did, message: { type: string; body(): unknown }): string | undefined
-  /** Whether the recipient's node knows this type of message. Otherwise it is not sent. */
-  knows(account: Did, to: ActorId, type: string): Promise<boolean>
-  /** Whether the recipient's node asks for what it lacks, so that a large message need not be mailed again on a timer. */
-  asksForMissing(account: Did, to: ActorId): Promise<boolean>
-}
+/** The group of a queued message that names none, because an earlier release wrote it. */
+export type GroupOfEarlier = (account: Did, message: { type: string; body(): unknown }) => string | undefined
 
 /** What a later feature can add to delivery, apart from a transport. */
 export interface Extension {
@@ -185,7 +178,7 @@ export interface Extension {
   readonly filter?: Filter
   readonly carrier?: Carrier
   readonly sendGate?: SendGate
-  readonly olderNodes?: OlderNodeRules
+  readonly groupOfEarlier?: GroupOfEarlier
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */

@@ -30,8 +30,8 @@ import {
 } from './store.ts'
 import { waitingIn } from './waiting.ts'
 
-/** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
-export const HELD_MARK = 'held'
+/** A restored owner's mark for an unconfirmed list. It differs from every member's mark, so they compare their lists. */
+const HELD_MARK = 'held'
 /** The reasons for a hold, as the wire names them. */
 const doubts = { restored: 'restored', away: 'outdated', none: undefined } as const
 const EARLIER_KEYS = 20
@@ -60,8 +60,6 @@ type Part = z.output<typeof part>
 
 /** Asks the sender of a post, the owner and other members for an epoch that this node lacks. */
 export type AskForKey = (account: Did, circle: string, epoch: string, from: Did) => Promise<void>
-/** The single steps, for nodes that do not know the exchange. */
-export type ListSteps = ReturnType<typeof catchUpCircles>['listSteps']
 
 const othersIn = (circle: StoredCircle, account: Did): Did[] =>
   activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
@@ -77,11 +75,10 @@ const groupOf = (circle: StoredCircle, account: Did): Group => ({
 
 const unknownCircle = (circle: string): HeldCircle => ({ circle, number: 0, id: '', isWhole: false, wanted: [] })
 
-export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps & { owner: Owner }) {
+export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps & { owner: Owner }): AskForKey {
   const { records, clock } = context
   const { delivery, membership, reconcile, people, owner } = deps
   const lists = createPassingOn(context, deps)
-  const gapListeners: AskForKey[] = []
   /** By account: the epochs that parked posts named, and who sent those. Parked posts are tried again at each start. */
   const gaps = new LRUCache<Did, { circle: string; epoch: string; from: Did }[]>(entryLimit(1000))
   const mayUpdate = createRateLimiter(clock, UPDATES_PER_MEMBER_AND_HOUR)
@@ -241,7 +238,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     },
   })
 
-  const askForKey: AskForKey = async (account, id, epoch, from) => {
+  return async (account, id, epoch, from) => {
     const others = (gaps.get(account) ?? []).filter((gap) => gap.epoch !== epoch || gap.from !== from)
     gaps.set(account, [...others, { circle: id, epoch, from }].slice(-EARLIER_KEYS))
     async function isOpen(): Promise<boolean> {
@@ -249,9 +246,5 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
       return !circle || !hasCurrentKey(circle) || !(await hasKey(account, id, epoch))
     }
     reconcile.requestCircle(account, id, { author: from, reason: epochName(id, epoch), isOpen })
-    for (const listener of gapListeners) await listener(account, id, epoch, from)
   }
-
-  const onGap = (listener: AskForKey): void => void gapListeners.push(listener)
-  return { askForKey, listSteps: { ...lists, find, onGap, sendAgain: owner.sendAgain } }
 }

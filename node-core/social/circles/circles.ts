@@ -11,8 +11,9 @@ import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
-import { catchUpCircles, type ListSteps } from './catch-up.ts'
+import { catchUpCircles } from './catch-up.ts'
 import { repeatStricterChanges } from './deletion.ts'
+import { groupOfEarlier } from './earlier-queue.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
 import { checkIncoming } from './incoming.ts'
 import { createLinks } from './links.ts'
@@ -45,7 +46,7 @@ export function createCircles(
     'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'sharedRows' | 'storage'
   >,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
-): Circles & { listSteps: ListSteps } & Feature<typeof methods & typeof anonymousPosts> {
+): Circles & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, membership, people } = deps
   const listeners: ChangeListener[] = []
   const changed: ChangeListener = async (account, change) => {
@@ -53,7 +54,8 @@ export function createCircles(
   }
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)
-  const { askForKey, listSteps } = catchUpCircles(context, { ...deps, offers, changed, owner })
+  const askForKey = catchUpCircles(context, { ...deps, offers, changed, owner })
+  delivery.extend({ groupOfEarlier })
   const joining = receiveFromOwners(context, deps, offers, changed, askForKey)
   receiveRemovals(context, deps, joining, changed)
   const issuer = createIssuer(context, deps)
@@ -101,7 +103,6 @@ export function createCircles(
       ...circleHandlers(context, { ...deps, owner, offers, joining, changed }),
       ...anonymousHandlers(context, deps, issuer),
     },
-    listSteps,
     ...createLinks(context, deps, owner, changed),
     ...createPins(context, deps, joining),
     async awaitedPosts(account, id) {

@@ -8,7 +8,6 @@ import { count, time } from '../../contract/api/fields.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { circleId } from '../../contract/social/policy.ts'
-import { joinsEarly } from '../older-nodes/index.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
@@ -35,7 +34,7 @@ const withoutLink = (circle: StoredCircle, since: number | undefined): StoredCir
 
 export function createLinks(
   { records, clock }: ContextWith<'clock' | 'records'>,
-  { delivery, notifications, membership, reconcile }: CirclesDeps,
+  { notifications, membership, reconcile }: CirclesDeps,
   owner: Owner,
   changed: ChangeListener,
 ): Pick<Circles, 'openLink' | 'closeLink' | 'admit'> {
@@ -70,7 +69,6 @@ export function createLinks(
       const known = await records(account).get(circles, id)
       // A member who uses a link has lost the circle, for example in a recovery from the phrase.
       if (known && findMember(known, who)?.state === 'active') await reconcile.supplyAll(account, who, circleScope(id))
-      const joinsNow = await joinsEarly(delivery, account, who)
       const { settings } = await records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)
         if (isFromBackup(membership, account, id)) throw new VivimError('members-awaited')
@@ -86,11 +84,11 @@ export function createLinks(
         if (terms && (terms.from === 0 || terms.since === undefined)) grantPosts(batch, circle, who, terms.from)
         batch.delete(links, linkId)
         // Using the link is consent. The person's node still takes the circle only through an invitation that it has accepted.
-        if (joinsNow) owner.sendInvitation(batch, circle, invited)
-        await owner.saveMember(batch, withoutLink(circle, link?.since), joinsNow ? joinedFrom(circle, invited) : invited)
+        owner.sendInvitation(batch, circle, invited)
+        await owner.saveMember(batch, withoutLink(circle, link?.since), joinedFrom(circle, invited))
         return circle
       })
-      if (joinsNow) await notifications.notify(account, { kind: 'circle-joined', from: who, subject: id, text: settings.name })
+      await notifications.notify(account, { kind: 'circle-joined', from: who, subject: id, text: settings.name })
       await changed(account, { isJoin: true })
     },
   }

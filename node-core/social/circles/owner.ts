@@ -7,7 +7,6 @@ import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDid, Parked } from '../../network/delivery/index.ts'
-import { joinsEarly } from '../older-nodes/index.ts'
 import { givenNames, rememberNames } from '../people/index.ts'
 import { anonymousPostsSince, sendAnonymous } from './anonymous/store.ts'
 import type { Update } from './joining.ts'
@@ -77,10 +76,9 @@ export function createOwner(
   changed: ChangeListener,
 ): Owner {
   /** Whether an invited person gets the key is decided when they are invited. */
-  async function nextReaders({ owner, members, epoch }: Parameters<Owner['rotate']>[1], member?: Member): Promise<Member[]> {
+  function nextReaders({ members, epoch }: Parameters<Owner['rotate']>[1], member?: Member): Member[] {
     const ids = new Set(idsOf(epoch?.invited ?? []))
-    const hasRoom = member?.began !== undefined && ids.size < MAX_INVITED_READERS
-    if (hasRoom && (await joinsEarly(delivery, owner, member.id))) ids.add(member.id)
+    if (member?.began !== undefined && ids.size < MAX_INVITED_READERS) ids.add(member.id)
     return members.filter(({ id, state }) => state === 'invited' && ids.has(id))
   }
 
@@ -93,7 +91,7 @@ export function createOwner(
     const key = Buffer.from(context.random(32)).toString('base64url')
     const number = (circle.epoch?.number ?? 0) + 1
     const created = context.clock.now()
-    const invited = await nextReaders(circle, member)
+    const invited = nextReaders(circle, member)
     const links = openLinksOf(circle, created)
     const epoch = {
       id: toBase32(context.random(16)),

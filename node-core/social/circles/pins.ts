@@ -7,7 +7,6 @@ import { MAX_PINS } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
-import { takesPins } from '../older-nodes/index.ts'
 import { MAX_SUBJECTS } from '../reconcile/index.ts'
 import type { Joining } from './joining.ts'
 import { circlePins, type PinList, pinsStatement, statement } from './messages.ts'
@@ -82,8 +81,7 @@ export function createPins(
     holdings: z.array(z.tuple([circleId, z.string().max(64)])).max(MAX_SUBJECTS),
     part: statement,
     nothing: [],
-    // An older node has no such marks, so the two would never agree.
-    marks: async (account, peer) => new Map((await takesPins(delivery, account, peer)) ? await ranksFor(account, peer) : []),
+    marks: async (account, peer) => new Map(await ranksFor(account, peer)),
     holds: ({ account, peer }) => ranksFor(account, peer),
     async *supply({ account, peer }, theirs) {
       const known = new Map(theirs)

@@ -33,7 +33,19 @@ import type { AnonymousRoute } from './types.ts'
 export interface CirclesDeps {
   delivery: Pick<
     Delivery,
-    'canSign' | 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'sendGate' | 'sign' | 'verify' | 'unpark'
+    | 'canSign'
+    | 'extend'
+    | 'contact'
+    | 'isHome'
+    | 'learn'
+    | 'on'
+    | 'onCard'
+    | 'retryNow'
+    | 'send'
+    | 'sendGate'
+    | 'sign'
+    | 'verify'
+    | 'unpark'
   >
   deletions: Deletions
   membership: Membership

@@ -6,7 +6,6 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { doubtedUntil, type ListEvent, nextState } from './list-state.ts'
 import { createRestores } from './restores.ts'
 import { createSendGate } from './send-gate.ts'
@@ -30,6 +29,9 @@ interface State extends Required<Pick<Stored, 'time' | 'holds' | 'doubts'>> {
 interface MembershipDeps {
   delivery: Pick<Delivery, 'contact' | 'extend' | 'repair' | 'resume'>
 }
+
+/** A gap causes a hold only if someone can end it: a member of a circle, or the owner of a chat. */
+const canBeAsked = ({ kind, others, removers }: Group): boolean => (kind === 'circle' ? others : removers).length > 0
 
 export function createMembership(
   context: ContextWith<'after' | 'clock' | 'records' | 'sharedRows' | 'storage'>,
@@ -124,25 +126,17 @@ export function createMembership(
     refresh(account)
   }
 
-  /** A gap causes a hold only if some member of a circle, or the owner of a chat, knows the catch-up exchange. */
-  async function canBeAsked(account: Did, { kind, others, removers }: Group): Promise<boolean> {
-    return (
-      await Promise.all((kind === 'circle' ? others : removers).map((who) => takesSummaries(delivery, account, who)))
-    ).includes(true)
-  }
-
   async function noteGap(account: Did): Promise<void> {
     await restores.begin(account)
     const state = states.get(account)
     if (!state || !hasGap(account)) return
     const all = await groups(account)
-    const askable = await Promise.all(all.map((group) => canBeAsked(account, group)))
     // No wait from here to the new state, so that a second call cannot discard an answer that came in between.
     if (!hasGap(account)) return
     const holds = new Map<string, Hold>()
-    for (const [index, group] of all.entries()) {
+    for (const group of all) {
       const before = holdOfGroup(account, group)
-      const hold = (before || askable[index]) && nextState(before, { kind: 'gap' }, { account, group, now: clock.now() })
+      const hold = (before || canBeAsked(group)) && nextState(before, { kind: 'gap' }, { account, group, now: clock.now() })
       if (hold) holds.set(group.id, hold)
     }
     Object.assign(state, { holds, doubts: new Map(), time: clock.now(), isNew: true })
@@ -204,11 +198,10 @@ export function createMembership(
     onReviewDue: (listener) => void listeners.push(listener),
     absence: (account) => clock.now() - (states.get(account)?.present ?? clock.now()),
 
-    async confirm(account, id, who, { time: sent = Infinity, answer: given } = {}) {
+    async confirm(account, id, who, { time: sent = Infinity, answer = 'unsure' } = {}) {
       // The answer may be among the first mail after a return.
       if (hasGap(account)) await noteGap(account).catch(ignoreErrors('storage-full'))
       if (!holdOf(account, id)) return
-      const answer = given ?? ((await takesSummaries(delivery, account, who)) ? 'unsure' : 'sure')
       const group = (await groups(account)).find((one) => one.id === id)
       if (group) await apply(account, group, { kind: 'answer', who, answer, sent })
       requestReview(account)

@@ -15,10 +15,9 @@ import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, lacking, numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
 import type { Repair } from './repair.ts'
-import { adoptRoster, askForInvitation, holdOn, isFromBackup, restoreRoster, takeRemoval } from './restored.ts'
-import { directChat } from './roster.ts'
+import { adoptRoster, holdOn, isFromBackup, restoreRoster, takeRemoval } from './restored.ts'
 import type { Turn, WithChatLock } from './turn.ts'
-import { compare, directId, position, roster } from './wire.ts'
+import { compare, position, roster } from './wire.ts'
 
 /** A restored node sends its key package and its summary at the same start. */
 const SAME_START_MS = 10 * MINUTE
@@ -44,10 +43,8 @@ interface CatchUpDeps {
   withChatLock: WithChatLock
   advance: Advance
 }
-/** The single steps, for nodes that do not know the exchange. */
-export type ChatSteps = ReturnType<typeof catchUpChats>
 
-export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withChatLock, advance }: CatchUpDeps) {
+export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withChatLock, advance }: CatchUpDeps): void {
   const { records, clock } = deps.context
   const { membership, reconcile, people } = deps
   const chatsByPeer = (account: Did) =>
@@ -206,23 +203,4 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
       }
     },
   })
-
-  return {
-    chatsWith,
-    wantsLost,
-    totalFrom,
-    inviteToOthers,
-    takeRoster,
-    /** Asks `peer` for their messages in a chat, or for an invitation if it is an unknown group. */
-    async askFor(account: Did, peer: Did, id: string): Promise<void> {
-      async function ask(turn: Turn): Promise<void> {
-        miss(turn, peer, clock.now(), turn.created ? { after: 0 } : {})
-        await advance(turn)
-      }
-      const chat = await history.chat(account, id)
-      if (!chat && id !== directId(account, peer)) await askForInvitation(deps, account, id, peer)
-      else if (!chat || (chat.state === 'active' && memberOf(chat, peer)))
-        await withChatLock(account, id, ask, async () => directChat(account, peer, 'active'))
-    },
-  }
 }

@@ -4,7 +4,6 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
-import { takesChatDelete } from '../older-nodes/index.ts'
 import { applyChange, withoutContent } from './changes.ts'
 import { isFor, isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -63,9 +62,7 @@ export function changeHandlers(
       files: [],
       change,
     }
-    const to: Did[] = []
-    for (const who of change.kind === 'delete' ? othersIn(chat, account) : [])
-      if (isFor(chat, fresh, who) && (await takesChatDelete(delivery, account, who))) to.push(who)
+    const to = change.kind === 'delete' ? othersIn(chat, account).filter((who) => isFor(chat, fresh, who)) : []
     turn.send(deleteMessage, { chat: chat.id, message: target.id }, to, (queued) => {
       fresh.withdrawal = queued
     })

@@ -1,7 +1,6 @@
-/** The rules for replies, reactions, edits and deletions, and the texts that nodes without them show instead. */
+/** The rules for replies, reactions, edits and deletions. */
 import type { z } from 'zod'
 import type { RecordReader } from '../../base/records/index.ts'
-import { chatLimits } from '../../contract/api/social/chats.ts'
 import { messageRecords, orderOf, type StoredMessage } from './collections.ts'
 import { content, placeOf } from './wire.ts'
 
@@ -35,26 +34,12 @@ export function applyChange(target: StoredMessage, message: StoredMessage): Stor
     : target
 }
 
-function fallbackOf({ change, text }: StoredMessage, target: StoredMessage | undefined): string {
-  const excerpt = target && excerptOf(target)
-  const quoted = excerpt ? `“${excerpt}”` : 'a message'
-  if (!change) return excerpt ? `> ${excerpt}\n${text}` : text
-  if (change.kind === 'react') return change.emoji ? `Reacted ${change.emoji} to ${quoted}` : `Removed a reaction to ${quoted}`
-  if (change.kind === 'edit') return `Edited a message: ${text}`.trim()
-  return 'Deleted a message. Update VIVIM to remove deleted messages.'
-}
-
-/** The form that is sent to the members. Excerpts are made here and never stored, so deleting a message leaves no quote of it behind. */
+/** The form that is sent to the members. An edit's text travels in `body`. */
 export async function toContent(records: RecordReader, message: StoredMessage): Promise<Content> {
-  const about = message.change?.target ?? message.replyTo
   // Parsing drops the local fields.
   const plain = content.parse(message)
-  if (message.deleted) return { ...plain, text: 'This message was deleted.', body: '' }
-  if (!about) return plain
-  const target = await records.get(messageRecords, about)
-  const body = message.text || (message.change?.kind === 'edit' && target?.text) || ''
-  const fallback = fallbackOf({ ...message, text: body }, target)
-  return { ...plain, body, text: fallback.length <= chatLimits.text ? fallback : body }
+  if (message.change?.kind !== 'edit') return plain
+  return { ...plain, text: '', body: message.text || (await records.get(messageRecords, message.change.target))?.text || '' }
 }
 
 /** The reverse of `toContent`. A change carries no files or library content, and neither does a deleted message. */

@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { SearchSource } from '../search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
-import { type ChatSteps, catchUpChats } from './catch-up.ts'
+import { catchUpChats } from './catch-up.ts'
 import { activityRecords, messageRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
@@ -42,7 +42,6 @@ export function createMessages(
   ChatMessages & {
     hasChatWith(account: Did, peer: Did): Promise<boolean>
     logCall: LogCall
-    chatSteps: ChatSteps
     searchSource: SearchSource
   } {
   const deps = { context, ...others }
@@ -83,7 +82,7 @@ export function createMessages(
   delivery.on(firstMessage, (message) => confirmWithFiles(deps, message))
   holdGroups(deps, withChatLock, advance)
   const opening = openPassedMail(deps, { passed, prekeys, copies, content, withChatLock })
-  const chatSteps = catchUpChats(deps, { history, keys, repair, withChatLock, advance })
+  catchUpChats(deps, { history, keys, repair, withChatLock, advance })
   // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
@@ -102,7 +101,6 @@ export function createMessages(
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, withChatLock, advance, discard: maintenance.discard }),
-    chatSteps,
     onMessage: (listener) => void listeners.push(listener),
     async message(account, id) {
       const message = await context.records(account).get(messageRecords, id)

@@ -134,7 +134,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
           session.withOtherKeys = session.withOtherKeys.filter((one) => one !== who)
           turn.changed = true
         }
-        const lacksKeys = await needsPrekey(turn, who, delivery)
+        const lacksKeys = needsPrekey(turn, who)
         const prekey = lacksKeys && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
         if (prekey || canRead(turn, who)) ready.set(who, prekey)
       }

@@ -1,7 +1,5 @@
 /** Decides for each member of a chat whether messages go through MLS, go to their prekey, or wait. */
 import type { Did } from '../../contract/ids.ts'
-import type { Delivery } from '../../network/delivery/index.ts'
-import { takesMemberPrekey } from '../older-nodes/index.ts'
 import { isGroup, memberOf } from './collections.ts'
 import { positionOf } from './missed.ts'
 import type { Turn } from './turn.ts'
@@ -16,19 +14,17 @@ export function canRead(turn: Turn, who: Did): boolean {
   return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
 }
 
-/** Whether `who` has yet to share keys with this account, in a case in which release 0.2.0 also takes a message to its prekey. */
+/** Whether `who` has yet to share keys with this account, as the owner or at the start of a direct chat. */
 function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean {
   if (session.waits[who] || session.group?.members.includes(who)) return false
   return chat.owner === account || (!isGroup(chat) && !holder?.era)
 }
 
 /** Whether to write to the prekey of `who`, because agreeing on keys would cost a round trip. */
-export async function needsPrekey(turn: Turn, who: Did, delivery: Pick<Delivery, 'contact'>): Promise<boolean> {
+export function needsPrekey(turn: Turn, who: Did): boolean {
   const { account, chat, session } = turn
   if (canRead(turn, who) && !session.withOtherKeys?.includes(who)) return false
-  if (isNewcomer(turn, who) || (session.isSwitching && (!isGroup(chat) || chat.owner === account))) return true
-  if (!(await takesMemberPrekey(delivery, account, who))) return false
-  if (session.isSwitching || chat.owner === account || chat.owner === who) return true
+  if (isNewcomer(turn, who) || session.isSwitching || chat.owner === account || chat.owner === who) return true
   // Without keys, the roster may come from a backup and name a removed person.
   return session.group !== undefined
 }

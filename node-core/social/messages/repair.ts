@@ -8,7 +8,6 @@ import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import {
   departureOf,
   isFor,
@@ -73,7 +72,7 @@ export function createRepair(
     }
     if (!mayRequest(account, chat.state === 'request' ? '' : `${chat.id} ${who}`)) return now + RETRY_MS
     const isGap = missed.gap && missed.ids?.length === 0 && missed.after === NO_TIME && memberOf(chat, who)
-    if (isGap && (await takesSummaries(delivery, account, who))) return void reconcile.request(account, who)
+    if (isGap) return void reconcile.request(account, who)
     const have = await history.numbersFrom(account, chat.id, who)
     // A stranger's request is not in the log, so its numbers are not known.
     turn.send(resendMessage, { chat: chat.id, after: missed.after, at, ...(chat.state !== 'request' && { have }) }, [who], null)

@@ -7,7 +7,6 @@ export {
   acceptMessage,
   blockMessage,
   followMessage,
-  keptRelations,
   moveMessage,
   profileMessage,
   rejectMessage,
@@ -15,6 +14,5 @@ export {
   reportMessage,
   unfollowMessage,
 } from './messages.ts'
-export type { RelationSteps } from './recovery.ts'
 export { hostOf } from './rules.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'

@@ -13,7 +13,7 @@ import { createLookups } from './lookups.ts'
 import { createMedia } from './media.ts'
 import { createProfile, requireProfile } from './profile.ts'
 import type { Profiles } from './profiles.ts'
-import { type RelationSteps, recoverRelations } from './recovery.ts'
+import { recoverRelations } from './recovery.ts'
 import { relationHandlers } from './relations.ts'
 import { createRequests } from './requests.ts'
 import { publicProfile } from './rules.ts'
@@ -29,7 +29,7 @@ const passesBlock =
 export function createPeople(
   context: PeopleDeps['context'],
   { profiles, ...others }: Omit<PeopleDeps, 'context'> & { profiles: Profiles },
-): People & { relationSteps: RelationSteps } & Feature<typeof people> {
+): People & Feature<typeof people> {
   const deps = { context, ...others }
   const { records } = context
   const { delivery } = deps
@@ -41,7 +41,7 @@ export function createPeople(
 
   const followListeners: Parameters<People['beforeFollow']>[0][] = []
   const relations = relationHandlers(deps, directory, follows, requests)
-  const relationSteps = recoverRelations(deps, directory)
+  recoverRelations(deps, directory)
 
   async function keysOf(account: Did, collection: Collection<unknown>, group?: string): Promise<ReadonlySet<string>> {
     const { cached, all } = records(account)
@@ -60,7 +60,6 @@ export function createPeople(
   })
 
   return {
-    relationSteps,
     ...profile,
     ...directory,
     ...createLookups(context, directory),

@@ -45,10 +45,7 @@ export const signRelation = async (
 ): Promise<Uint8Array | undefined> =>
   isDid(statement.who) ? await delivery.sign(account, relationStatement, statement) : undefined
 
-/** The single steps, for nodes that do not know the catch-up exchange. */
-export type RelationSteps = ReturnType<typeof recoverRelations>
-
-export function recoverRelations(deps: PeopleDeps, directory: Directory) {
+export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
   const { delivery, reconcile } = deps
   const { records } = deps.context
   const accountByHandle = createHandles(deps)
@@ -125,5 +122,4 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory) {
     },
     take: ({ account, peer }, returned) => restore(account, peer, returned),
   })
-  return { keptFor, areWanted, restore }
 }

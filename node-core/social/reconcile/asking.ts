@@ -10,7 +10,6 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import type { Answering } from './answering.ts'
 import type { Exchange } from './exchange.ts'
 import type { Live } from './live.ts'
@@ -49,7 +48,7 @@ export interface AskOptions {
   unreadable?: number
 }
 interface AskingDeps {
-  delivery: Pick<Delivery, 'cancel' | 'contact' | 'isHome' | 'on' | 'repair' | 'seemsOffline' | 'send'>
+  delivery: Pick<Delivery, 'cancel' | 'isHome' | 'on' | 'repair' | 'seemsOffline' | 'send'>
   exchange: Exchange
   answering: Answering
   live: Live
@@ -86,9 +85,6 @@ export function createAsking(context: ContextWith<'clock' | 'problems' | 'record
   const save = (account: Did, question: Question, changes: Partial<Question>): Promise<void> =>
     stored.put(account, question.peer, Object.assign(question, changes)).catch(ignoreErrors('storage-full'))
 
-  const canMail = async (account: Did, peer: Did): Promise<boolean> =>
-    (await takesSummaries(delivery, account, peer)) && (await delivery.repair.sharesMailboxes(account, peer))
-
   async function finish(account: Did, question: Question): Promise<void> {
     // Something new may have become due during the exchange.
     if (question.state === 'due') return
@@ -118,7 +114,7 @@ export function createAsking(context: ContextWith<'clock' | 'problems' | 'record
     await delivery.repair.collected(account, tasks.signal)
     if (question.state !== 'due' || !(await delivery.isHome(account)) || !mayAsk(account, peer)) return
     Object.assign(question, { state: 'sending', time: clock.now(), attempts: question.attempts + 1 })
-    const byMail = await canMail(account, peer)
+    const byMail = await delivery.repair.sharesMailboxes(account, peer)
     const compare = async (): Promise<boolean> =>
       !tasks.signal.aborted && (await live.compare(account, peer, { thorough: true, detail: question.detail }))
     const mayConnect = !byMail || !(await delivery.seemsOffline(account, peer))
@@ -172,7 +168,6 @@ export function createAsking(context: ContextWith<'clock' | 'problems' | 'record
   return {
     ask,
     questions,
-    canMail,
     /** Compares with a contact if they are online. That also answers an open question. */
     async compare(account: Did, peer: Did, thorough: boolean): Promise<boolean> {
       const question = (await questions(account)).get(peer)

@@ -41,7 +41,7 @@ const sizeOf = ({ listed, table }: Sketch): number => listed.length + table.leng
 const isSame = (a: Omit<Head, 'epoch'>, b: Omit<Head, 'epoch'>): boolean =>
   a.id === b.id && a.version === b.version && a.removed === b.removed
 
-export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
+export function createItems({ delivery, ledger, kinds, ask }: ItemDeps): Topic<z.output<typeof holdings>, Part> {
   async function sharedWith(account: Did, peer: Did, use: 'give' | 'take' = 'give'): Promise<SharedScope[]> {
     const shared: SharedScope[] = []
     for (const kind of kinds)
@@ -92,7 +92,7 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
     return stored
   }
 
-  const topic: Topic<z.output<typeof holdings>, Part> = {
+  return {
     name: 'items',
     holdings,
     part,
@@ -101,7 +101,7 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
       const marks = new Map<string, string>()
       for (const { scope, firstEpoch } of await sharedWith(account, peer)) {
         const tree = await ledger.tree(account, scope)
-        if (tree.branch('', firstEpoch).count > 0) marks.set(scope, markOf(tree, firstEpoch))
+        if (tree.total(firstEpoch).count > 0) marks.set(scope, markOf(tree, firstEpoch))
       }
       return marks
     },
@@ -152,9 +152,8 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
       if (!kind) return
       if ('body' in given) {
         if (supersedes(given, await ledger.find(account, scope, given.id))) await kind.accept(account, peer, scope, given.body)
-      } else if ((await ledger.tree(account, scope)).branch('', 0).count > 0)
+      } else if ((await ledger.tree(account, scope)).total(0).count > 0)
         await ask(account, peer, { help: [{ scope }], detail: given.needsDetail, reason: `${scope} ${given.needsDetail}` })
     },
   }
-  return { topic, sharedWith, unconfirmedItems, tree: ledger.tree }
 }

@@ -32,7 +32,7 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'shared
   const unwritten = new Map<Did, Map<string, Item>>()
   const trees = new LRUCache<string, Tree>({
     maxSize: ITEMS_IN_MEMORY,
-    sizeCalculation: (tree) => Math.min(ITEMS_IN_MEMORY / 2, tree.branch('', 0).count + 10),
+    sizeCalculation: (tree) => Math.min(ITEMS_IN_MEMORY / 2, tree.total(0).count + 10),
   })
 
   let loading = 0

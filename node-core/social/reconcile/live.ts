@@ -10,12 +10,11 @@ import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import type { Answering } from './answering.ts'
 import type { Exchange } from './exchange.ts'
 import { MAX_SUBJECTS, marksRequest, pack, page, pageRequest, unpack } from './messages.ts'
 import type { Problems } from './problems.ts'
-import type { Mark, OlderNodes, Topic } from './types.ts'
+import type { Mark, Topic } from './types.ts'
 
 const MARKS_TIMEOUT_MS = 30_000
 const EXCHANGE_TIMEOUT_MS = 10 * MINUTE
@@ -24,14 +23,11 @@ const MAX_PAGES = 500
 const PAIRS = 20_000
 
 interface LiveDeps {
-  delivery: Pick<Delivery, 'answer' | 'contact' | 'repair' | 'request'>
+  delivery: Pick<Delivery, 'answer' | 'repair' | 'request'>
   exchange: Exchange
   answering: Answering
   problems: Problems
-  olderNodes: readonly OlderNodes[]
   topicsFor(account: Did, peer: Did): Promise<readonly Topic[]>
-  /** Called when the marks of an older node differ from this node's. Such a node only fetches, so this one must fetch too. */
-  differs(account: Did, peer: Did): void
   stopping: AbortSignal
 }
 /** The state of an account's comparisons with one contact. */
@@ -42,8 +38,6 @@ interface Pair {
   settled?: string
 }
 interface LiveOptions {
-  /** The contact has just compared, and need not do so again. */
-  isAnswer?: boolean
   /** Sends a summary even if the marks are equal. */
   thorough?: boolean
   detail?: number
@@ -86,7 +80,6 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
       pairOf(account, from).compared = clock.monotonic()
       return null
     }
-    if (!body.isAnswer && !(await takesSummaries(delivery, account, from))) deps.differs(account, from)
     return marks
   })
 
@@ -107,17 +100,13 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
     throw new VivimError('too-large')
   }
 
-  async function compare(
-    account: Did,
-    peer: Did,
-    { isAnswer = false, thorough = false, detail = 0 }: LiveOptions,
-  ): Promise<void> {
+  async function compare(account: Did, peer: Did, { thorough = false, detail = 0 }: LiveOptions): Promise<void> {
     const pair = pairOf(account, peer)
     const own = await marksFor(account, peer)
     const reply = await delivery
-      .request(account, peer, marksRequest, { digest: digestOf(own), isAnswer }, within(MARKS_TIMEOUT_MS))
+      .request(account, peer, marksRequest, { digest: digestOf(own), isAnswer: false }, within(MARKS_TIMEOUT_MS))
       .catch((error: unknown) => {
-        // Without a cause, this error comes from an older node that does not know the request. With one, its reply is malformed.
+        // Without a cause, this error comes from another program that does not know the request. With one, its reply is malformed.
         if (!isVivimError(error, 'envelope-invalid')) throw error
         if (error.cause) throw new VivimError('summary-invalid', undefined, { cause: error })
       })
@@ -127,8 +116,7 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
     const unconfirmed = await delivery.repair.unconfirmed(account, peer)
     const stateWith = (marks: Mark[]): string => [marks, theirs, unconfirmed].map(digestOf).join()
     if (!thorough && ((!reply && unconfirmed.length === 0) || pair.settled === stateWith(own))) return
-    if (await takesSummaries(delivery, account, peer)) await fetchPages(account, peer, detail)
-    else for (const older of deps.olderNodes) await older.fetch(account, peer, theirs, within(EXCHANGE_TIMEOUT_MS))
+    await fetchPages(account, peer, detail)
     pair.settled = stateWith(await marksFor(account, peer))
   }
 

@@ -78,7 +78,7 @@ export const pageRequest = defineRequest(
 
 /**
  * Checks whether two nodes need to catch up. The reply is null if their digests match, and otherwise the marks that the digest
- * covers.
+ * covers. `isAnswer` is always false.
  * @since 0.1.0
  */
 export const marksRequest = defineRequest(

@@ -9,7 +9,6 @@ import type { Person } from '../../contract/social/person.ts'
 import { type Delivery, encodeRequest, isDid, listName } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Membership } from '../membership/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createAnswering } from './answering.ts'
 import { createAsking } from './asking.ts'
 import { createExchange } from './exchange.ts'
@@ -22,7 +21,7 @@ import { marksRequest, pageMessage, pageRequest, summaryMessage } from './messag
 import { createProblems } from './problems.ts'
 import { BATCH_MS } from './timing.ts'
 import { createTriggers } from './triggers.ts'
-import type { FileSource, ItemKind, OlderNodes, Reconcile, Topic } from './types.ts'
+import type { FileSource, ItemKind, Reconcile, Topic } from './types.ts'
 
 const REQUESTS_PER_PEER_AND_HOUR = 30
 const REQUESTS_PER_HOUR = 600
@@ -52,7 +51,6 @@ interface ReconcileDeps {
     | 'publicUrl'
     | 'repair'
     | 'request'
-    | 'requestLater'
     | 'seemsOffline'
     | 'send'
   >
@@ -75,7 +73,6 @@ export function createReconcile(
   const topics: Topic[] = []
   const kinds: ItemKind[] = []
   const fileSources: FileSource[] = []
-  const olderNodes: OlderNodes[] = []
   const mayRequestOf = createRateLimiter(clock, REQUESTS_PER_PEER_AND_HOUR)
   const mayRequest = createRateLimiter(clock, REQUESTS_PER_HOUR)
   /** Whether the summaries and answers that were due at a stop have left. */
@@ -89,7 +86,7 @@ export function createReconcile(
   const files = createFileTopic(delivery, fileSources)
   async function topicsFor(account: Did, peer: Did): Promise<Topic[]> {
     if (await deps.isBlocked(account, peer)) return topics.filter(({ passesBlock }) => passesBlock)
-    return [...topics.filter((one) => !one.followsItems), items.topic, ...topics.filter((one) => one.followsItems), files]
+    return [...topics.filter((one) => !one.followsItems), items, ...topics.filter((one) => one.followsItems), files]
   }
   const exchange = createExchange(context, {
     delivery,
@@ -99,20 +96,9 @@ export function createReconcile(
   const isPeer = async (account: Did, who: Did): Promise<boolean> =>
     (await Promise.all(topics.map((topic) => topic.peers?.(account)))).some((peers) => peers?.includes(who))
   const answering = createAnswering(context, { delivery, exchange, problems, isPeer, tasks: sending })
-  const live = createLive(context, {
-    delivery,
-    exchange,
-    answering,
-    problems,
-    olderNodes,
-    topicsFor,
-    differs(account, peer): void {
-      if (isAllowed(account, peer)) tasks.run(`fetch ${account} ${peer}`, () => live.compare(account, peer, { isAnswer: true }))
-    },
-    stopping: tasks.signal,
-  })
+  const live = createLive(context, { delivery, exchange, answering, problems, topicsFor, stopping: tasks.signal })
   const asking = createAsking(context, { delivery, exchange, answering, live, problems, tasks: sending, answered: review })
-  const triggers = createTriggers(context, { delivery, asking, live, membership, topics, olderNodes, sending, tasks, tidy })
+  const triggers = createTriggers(context, { delivery, asking, live, membership, topics, sending, tasks, tidy })
 
   delivery.extend({
     filter: async ({ account, peer, type }) =>
@@ -172,11 +158,6 @@ export function createReconcile(
     addTopic: (topic) => void topics.push(topic),
     addKind: (kind) => void kinds.push(kind),
     addFiles: (source) => void fileSources.push(source),
-
-    addOlderNodes(steps) {
-      olderNodes.push(steps)
-      return items
-    },
     note: ledger.note,
     noteAhead: ledger.noteAhead,
     record: ledger.record,
@@ -203,8 +184,6 @@ export function createReconcile(
         const awaited = (await Promise.all(fileSources.map((source) => source(account)))).flat()
         const file = awaited.find((one) => one.author === author && listName(one.pieces) === reason)
         if (!file || !isDid(author)) return
-        if (!(await takesSummaries(delivery, account, author)))
-          return void (await delivery.requestLater(account, author, kind, bodies))
         const { length: missing } = await delivery.repair.missingPieces(account, author, pieces)
         if (missing === 0) return
         if (missing < missingBefore) return afterCollecting(account, reason, FILE_GRACE_MS, () => askIfStalled(missing))
@@ -215,8 +194,7 @@ export function createReconcile(
     },
     async supplyAll(account, peer, scope) {
       const origin = { account, peer, time: clock.now(), isLive: false }
-      if (await takesSummaries(delivery, account, peer))
-        await answering.enqueue(origin, await exchange.emptySummary(origin, [{ scope, filesOf: 'all' }]), false)
+      await answering.enqueue(origin, await exchange.emptySummary(origin, [{ scope, filesOf: 'all' }]), false)
     },
     ...recovery,
     handlers: {

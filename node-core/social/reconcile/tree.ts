@@ -1,4 +1,4 @@
-/** A hash tree of one scope's items. Pure. */
+/** One scope's items, with a hash that two nodes can compare. Pure. */
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 
@@ -13,9 +13,7 @@ export interface Head {
 }
 
 export const DIGEST_BYTES = 6
-export const DEPTH = 3
 const MODULUS = 2 ** (8 * DIGEST_BYTES)
-const DIGITS = [...'0123456789abcdef']
 
 /** The scope of the items between two accounts. Both compute the same name. */
 export const pairScope = (kind: string, a: string, b: string): string => [kind, ...[a, b].sort()].join(' ')
@@ -23,7 +21,6 @@ export const supersedes = (a: Pick<Head, 'version' | 'removed'>, b: Head | undef
   !b || (a.version - b.version || Number(a.removed) - Number(b.removed)) > 0
 export const digestOf = ({ id, version, removed }: Omit<Head, 'epoch'>): number =>
   hash('sha256', `${id} ${version} ${removed}`, 'buffer').readUIntBE(0, DIGEST_BYTES)
-export const pathOf = (id: string): string => hash('sha256', id).slice(0, DEPTH)
 
 export function packDigests(digests: readonly number[]): Uint8Array {
   const bytes = Buffer.alloc(digests.length * DIGEST_BYTES)
@@ -38,60 +35,46 @@ export function unpackDigests(bytes: Uint8Array): number[] {
 }
 
 type Leaf = Head & { readonly digest: number }
+type Total = { sum: number; count: number }
 export type Tree = ReturnType<typeof createTree>
 
-/** A branch's hash is the sum of its items' digests, kept per epoch, so it can leave out the epochs before a member joined. */
+/** The hash is the sum of the items' digests. It is kept per epoch, so it can leave out the epochs before a member joined. */
 export function createTree() {
   const byId = new Map<string, Leaf>()
-  const leaves = new Map<string, Map<string, Head>>()
-  const branches = new Map<string, Map<number, { sum: number; count: number }>>()
+  const epochs = new Map<number, Total>()
 
-  function count(path: string, head: Leaf, sign: 1 | -1): void {
-    const { digest } = head
-    for (let depth = 0; depth <= DEPTH; depth++) {
-      const prefix = path.slice(0, depth)
-      const epochs = branches.get(prefix) ?? new Map()
-      const { sum = 0, count = 0 } = epochs.get(head.epoch) ?? {}
-      branches.set(prefix, epochs.set(head.epoch, { sum: (sum + MODULUS + sign * digest) % MODULUS, count: count + sign }))
-    }
+  function add({ epoch, digest }: Leaf, sign: 1 | -1): void {
+    const { sum = 0, count = 0 } = epochs.get(epoch) ?? {}
+    epochs.set(epoch, { sum: (sum + MODULUS + sign * digest) % MODULUS, count: count + sign })
   }
-  function branch(prefix: string, firstEpoch: number): { sum: number; count: number } {
-    const total = { sum: 0, count: 0 }
-    for (const [epoch, { sum, count }] of branches.get(prefix) ?? []) {
+  function total(firstEpoch: number): Total {
+    const found = { sum: 0, count: 0 }
+    for (const [epoch, { sum, count }] of epochs) {
       if (epoch < firstEpoch) continue
-      total.sum = (total.sum + sum) % MODULUS
-      total.count += count
+      found.sum = (found.sum + sum) % MODULUS
+      found.count += count
     }
-    return total
-  }
-  function list(prefix: string, firstEpoch: number): Head[] {
-    if (!branches.has(prefix)) return []
-    if (prefix.length < DEPTH) return DIGITS.flatMap((digit) => list(prefix + digit, firstEpoch))
-    return [...(leaves.get(prefix)?.values() ?? [])].filter(({ epoch }) => epoch >= firstEpoch)
+    return found
   }
 
   return {
-    branch,
-    list,
+    total,
     all(firstEpoch: number): Leaf[] {
       const heads = [...byId.values()]
-      return branch('', firstEpoch).count === heads.length ? heads : heads.filter(({ epoch }) => epoch >= firstEpoch)
+      return total(firstEpoch).count === heads.length ? heads : heads.filter(({ epoch }) => epoch >= firstEpoch)
     },
     get: (id: string): Head | undefined => byId.get(id),
     /** Ignores a head that is not newer than the known one. */
     put({ id, version, removed, epoch }: Head): void {
       const head = { id, version, removed, epoch, digest: digestOf({ id, version, removed }) }
-      const path = pathOf(head.id)
-      const leaf = leaves.get(path) ?? new Map<string, Head>()
       const before = byId.get(id)
       if (!supersedes(head, before)) return
-      if (before) count(path, before, -1)
-      count(path, head, 1)
+      if (before) add(before, -1)
+      add(head, 1)
       byId.set(id, head)
-      leaves.set(path, leaf.set(head.id, head))
     },
   }
 }
 
 /** Equal for two trees with the same items. */
-export const markOf = (tree: Tree, firstEpoch: number): string => tree.branch('', firstEpoch).sum.toString(36)
+export const markOf = (tree: Tree, firstEpoch: number): string => tree.total(firstEpoch).sum.toString(36)

@@ -10,12 +10,11 @@ import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Group, Membership } from '../membership/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import type { Asking } from './asking.ts'
 
 import type { Live } from './live.ts'
 import { BATCH_MS } from './timing.ts'
-import type { OlderNodes, Topic } from './types.ts'
+import type { Topic } from './types.ts'
 
 /** The longest pause is shorter than relays keep small mail, so someone who returns finds a summary. */
 const ASK_AGAIN = { first: DAY, most: 16 * DAY }
@@ -32,12 +31,11 @@ const PEERS_AT_ONCE = 4
 const FIRST_RETRY_MS = 5000
 
 interface TriggerDeps {
-  delivery: Pick<Delivery, 'contact' | 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
+  delivery: Pick<Delivery, 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
   asking: Asking
   live: Live
   membership: Membership
   topics: readonly Topic[]
-  olderNodes: readonly OlderNodes[]
   /** For the work that a stop waits for. */
   sending: Scheduler
   tasks: Scheduler
@@ -69,13 +67,12 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     return peers.filter((_, at) => !answers[at])
   }
 
-  /** The members who can answer by mail. Those who were heard from last come first, unless they have left a question open. */
+  /** The members who were heard from last come first, unless they have left a question open. */
   async function likelyToAnswer(account: Did, members: readonly Did[]): Promise<Did[]> {
     const questions = await asking.questions(account)
     const ranked: { who: Did; attempts: number; heard: number }[] = []
     for (const who of members)
-      if (await takesSummaries(delivery, account, who))
-        ranked.push({ who, attempts: questions.get(who)?.attempts ?? 0, heard: (await delivery.lastHeard(account, who)) ?? 0 })
+      ranked.push({ who, attempts: questions.get(who)?.attempts ?? 0, heard: (await delivery.lastHeard(account, who)) ?? 0 })
     return ranked.sort((a, b) => a.attempts - b.attempts || b.heard - a.heard).map(({ who }) => who)
   }
 
@@ -109,7 +106,6 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     for (const { group } of await membership.held(account)) for (const who of group.removers) await asking.ask(account, who)
     const peers = await listed(account, absence < LONG_ABSENCE_MS ? 'authors' : 'peers')
     for (const peer of peers.slice(0, MAX_PEERS)) await asking.ask(account, peer)
-    for (const older of deps.olderNodes) await older.returned(account, absence)
   }
 
   async function askAgain(account: Did): Promise<void> {
@@ -117,7 +113,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const unanswered = new Set<string>()
     for (const { peer, state, time, attempts, help } of questions) {
       const isOverdue = state !== 'answered' && attempts < MAX_ATTEMPTS && ageOf(time) >= backoff(ASK_AGAIN, attempts)
-      const canLeave = state === 'due' || (state === 'unsent' && (await asking.canMail(account, peer)))
+      const canLeave = state === 'due' || (state === 'unsent' && (await delivery.repair.sharesMailboxes(account, peer)))
       if (!canLeave && !isOverdue) continue
       if (!canLeave && attempts > 1) for (const { scope } of help) unanswered.add(scope)
       await asking.ask(account, peer)
@@ -140,17 +136,13 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
       // The pause doubles for as long as the same messages stay unconfirmed.
       const pause = Math.min(Math.max(DAY, time - written), ASK_AGAIN.most)
       const isCovered = state === 'answered' ? time - written > LONG_ABSENCE_MS : time > written
-      if (!isCovered && ageOf(time) >= pause && (await takesSummaries(delivery, account, peer))) await asking.ask(account, peer)
+      if (!isCovered && ageOf(time) >= pause) await asking.ask(account, peer)
     }
   }
 
   async function checkReasons(account: Did): Promise<void> {
     if (!started.has(account) || !(await delivery.isHome(account))) return
-    if (await membership.review(account, 'unread')) {
-      for (const { group } of await membership.held(account))
-        for (const older of deps.olderNodes) await older.askOwner(account, group)
-      if (started.has(account)) started.set(account, 0)
-    }
+    if ((await membership.review(account, 'unread')) && started.has(account)) started.set(account, 0)
     if ((await membership.held(account)).length > 0) retryLater(account, HOUR)
     const isConnected = await delivery.repair.collected(account, tasks.signal)
     const absence = membership.absence(account)

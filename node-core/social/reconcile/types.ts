@@ -7,9 +7,9 @@ import type { z } from 'zod'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EncodedRequest, RequestKind, Unconfirmed } from '../../network/delivery/index.ts'
-import type { Group, Recovery } from '../membership/index.ts'
+import type { Recovery } from '../membership/index.ts'
 import type { Summary } from './messages.ts'
-import type { Head, Tree } from './tree.ts'
+import type { Head } from './tree.ts'
 
 export interface Item extends Head {
   readonly scope: string
@@ -96,26 +96,10 @@ export interface AwaitedFile {
 }
 export type FileSource = (account: Did) => Promise<AwaitedFile[]>
 
-/** The steps that take the place of the exchange with nodes that do not know it. */
-export interface OlderNodes {
-  /** Fetches, over a live connection, what the peer's marks show to be missing. */
-  fetch(account: Did, peer: Did, theirs: readonly Mark[], signal: AbortSignal): Promise<void>
-  returned(account: Did, absence: number): Promise<void>
-  /** Called at each start for a group that is held. */
-  askOwner(account: Did, group: Group): Promise<void>
-}
-
 export interface Reconcile extends Recovery {
   addTopic<Holdings, Part>(topic: Topic<Holdings, Part>): void
   addKind(kind: ItemKind): void
   addFiles(source: FileSource): void
-
-  /** Returns the ledger as those steps need it. */
-  addOlderNodes(steps: OlderNodes): {
-    sharedWith(account: Did, peer: Did): Promise<SharedScope[]>
-    tree(account: Did, scope: string): Promise<Tree>
-    unconfirmedItems(account: Did, peer: Did): Promise<{ message: Unconfirmed; item: Omit<Item, 'epoch'> }[]>
-  }
   /** Records an item shortly afterwards, unless a newer version is known. A crash before then only repeats a fetch. */
   note(account: Did, item: Item): void
   /**

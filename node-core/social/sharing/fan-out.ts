@@ -43,7 +43,7 @@ export async function situationOf(deps: SharingDeps, batch: RecordBatch, access:
   const audience = isLive ? await audienceOf(deps, access, sent.keys()) : []
   const base = isLive ? share.snapshot?.extends?.base : undefined
   const isExtension = base !== undefined && editionOf(share, base) === before.edition
-  const needWholePost = base ? await deps.additions.needWholePost(account, [...sent.keys()]) : new Set<string>()
+  const needWholePost = new Set(base ? [...sent.keys()].filter((id) => !isDid(id)) : [])
   // Anything but more turns, such as a redaction or a stricter policy, goes to everyone at once.
   const mayWait = isExtension || (before.wholePost?.isDue && !isNewEdition(before, target))
   const postponesWholePost = !!mayWait && access.facts.now < wholePostDue(before)

@@ -45,7 +45,7 @@ export const MAX_ADDITION_BYTES = 128 * 1024
 /** Rebuilds the post's package from the one that the recipient was sent before. Earlier releases ignore it. */
 const addition = bytes.refine(({ length }) => length <= MAX_ADDITION_BYTES).optional()
 /**
- * Asks whether the recipient can apply a package addition. Earlier releases refuse it, and are then sent updates less often.
+ * Asks whether the recipient can apply a package addition. Release 0.9.0 asks, and sends updates less often if refused.
  * @since 0.2.0
  */
 export const postAdditionsKnown = defineRequest('post.knows-additions', control.noContent, z.object({}), z.boolean())

@@ -5,7 +5,6 @@ import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
-import { joinsEarly } from '../older-nodes/index.ts'
 import { type Access, circleOf, ignoringViews, isReader, knownViewer, predatesReader, readersOf, stateOf } from './access.ts'
 import { dayOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
@@ -75,8 +74,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
     const isNamed = share.policy.people.some((person) => person === id)
     const roster = rosters.find(({ members }) => members.has(id)) ?? rosters.find(({ invited }) => !isNamed && invited.has(id))
     // A member on Delta Chat has no `roster`, because their copy is a direct one.
-    const isHeld = held.has(roster?.id ?? circleOf(access, id) ?? '')
-    const mustWait = isHeld || (!!roster && !roster.isConfirmed && !(await joinsEarly(deps.delivery, account, id)))
+    const mustWait = held.has(roster?.id ?? circleOf(access, id) ?? '')
     const joinedLater = !!roster && predatesReader(roster, id, share.epochs[roster.id] ?? 0)
     audience.push({ id, roster, mustWait, permissions, joinedLater })
   }

@@ -1,14 +1,13 @@
 /** Passes each queued message through the send gate, which `social/membership` provides. */
 import { z } from 'zod'
 import type { Did } from '../../../contract/ids.ts'
-import type { Extension, OlderNodeRules, SendGate, Verdict } from '../types.ts'
+import type { Extension, GroupOfEarlier, SendGate, Verdict } from '../types.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import type { ActorId } from '../wire/message.ts'
 import type { Message } from './outbox-records.ts'
 
 export interface GroupCheck {
   readonly sendGate: SendGate
-  readonly olderNodes: OlderNodeRules
   /** `isRepeat`: the message has left for this recipient before. */
   check(account: Did, to: ActorId, message: Message, isRepeat: boolean): Promise<Verdict>
   extend(extension: Extension): void
@@ -16,18 +15,15 @@ export interface GroupCheck {
 
 export function createGroupCheck(): GroupCheck {
   const sendGate: SendGate = { verdict: async () => 'wait', isHeld: async () => true, settled: async () => {} }
-  const olderNodes: OlderNodeRules = { groupOf: () => undefined, knows: async () => true, asksForMissing: async () => true }
+  let groupOfEarlier: GroupOfEarlier | undefined
   return {
     sendGate,
-    olderNodes,
     extend(extension) {
       Object.assign(sendGate, extension.sendGate)
-      Object.assign(olderNodes, extension.olderNodes)
+      groupOfEarlier ??= extension.groupOfEarlier
     },
     async check(account, to, { group: named, lasting, type, body }, isRepeat) {
-      const group = lasting
-        ? undefined
-        : (named ?? olderNodes.groupOf(account, { type, body: () => fromCbor(z.unknown(), body) }))
+      const group = lasting ? undefined : (named ?? groupOfEarlier?.(account, { type, body: () => fromCbor(z.unknown(), body) }))
       if (!group) return 'send'
       if (!isRepeat) await sendGate.settled(account, [group])
       const verdict = await sendGate.verdict(account, group, to)

@@ -99,7 +99,7 @@ function splitRecipients(recipients: readonly ActorId[], given: Groups = null): 
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { role, contacts, sender, groups: { check, olderNodes }, tasks, grew }: OutboxDeps,
+  { role, contacts, sender, groups: { check }, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
@@ -132,8 +132,8 @@ export function createOutbox(
       progress.get(account)?.known.delete(key)
       return 'gone'
     }
-    // It was cancelled for this recipient, or their node is too old for it. Neither result is recorded.
-    if (!message.to.includes(to) || !(await olderNodes.knows(account, to, message.type))) return 'delivered'
+    // It was cancelled for this recipient, which is not recorded.
+    if (!message.to.includes(to)) return 'delivered'
 
     const { id, type, time, body, answers } = message
     // The news of a device's revocation must not wait for the decision about that device's changes either.
@@ -145,7 +145,8 @@ export function createOutbox(
     if (verdict === 'wait') return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
     const purpose = message.urgent || message.lasting ? 'removal' : use === 'timed' ? 'repair' : purposes.get(id)
-    const awaitsSummary = use === 'timed' && isLarge && (await olderNodes.asksForMissing(account, to))
+    // The recipient asks for what it lacks, so a large message is not mailed again on a timer.
+    const awaitsSummary = use === 'timed' && isLarge && isDid(to)
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }

@@ -1,7 +1,7 @@
-/** Additions to the protocol that a contact card announces, so that senders can use the older steps with other nodes. Pure. */
+/** Additions to the protocol that a contact card announces. Pure. */
 import { z } from 'zod'
 
-/** Each name is permanent. Release 0.2.0 announces none. */
+/** Each name is permanent. Release 0.9.0 leaves out the steps that a card does not announce. */
 export const supportedHere = [
   /** Keeps a circle's key, posts and group messages that arrive before a membership is confirmed. */
   'early-join',

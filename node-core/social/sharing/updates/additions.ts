@@ -5,22 +5,21 @@ import { Readable } from 'node:stream'
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
 import { DAY } from '../../../contract/durations.ts'
-import { ignoreErrors, isVivimError } from '../../../contract/errors.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
 import type { BlobId, Did } from '../../../contract/ids.ts'
 import { applyAddition, openAddition, sealAddition } from '../../../contract/social/package-addition.ts'
 import type { PackageRef } from '../../../contract/social/post.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { blobIdOf } from '../../../crypto/blob-id.ts'
-import { type Delivery, isDid } from '../../../network/delivery/index.ts'
+import type { Delivery } from '../../../network/delivery/index.ts'
 import { MAX_ADDITION_BYTES, postAdditionsKnown } from '../messages.ts'
 
 /** A package that is further than this from a stored one is downloaded instead. */
 const MAX_CHAIN = 50
-const MAX_ASKED = 100
 
 interface AdditionsDeps {
   context: ContextWith<'blobs' | 'clock' | 'random' | 'storage'>
-  delivery: Pick<Delivery, 'answer' | 'request'>
+  delivery: Pick<Delivery, 'answer'>
 }
 
 type ReadPackage = (account: Did, blob: BlobId) => Promise<Uint8Array | undefined>
@@ -33,10 +32,6 @@ export interface Additions {
   /** The package's bytes, if stored packages and additions give exactly them. */
   rebuild(account: Did, id: string, ref: PackageRef): Promise<Uint8Array | undefined>
   forget(account: Did, id: string): Promise<void>
-  /** Those who download the whole post after each update: Fediverse accounts, and nodes of earlier releases. */
-  needWholePost(account: Did, people: readonly string[]): Promise<Set<string>>
-  /** Asks these people's nodes whether they know additions, each once a day. */
-  askWhoKnows(account: Did, people: readonly string[], signal: AbortSignal): Promise<void>
 }
 
 export function createAdditions({ context, delivery }: AdditionsDeps, read: ReadPackage): Additions {
@@ -48,13 +43,6 @@ export function createAdditions({ context, delivery }: AdditionsDeps, read: Read
     time,
     groups: ({ id }) => [id],
     limits: () => ({ items: 5000, bytes: 32 * 1024 * 1024, age: 7 * DAY }),
-  })
-  const support = createCache<{ knows: boolean; asked: number }>(context, {
-    name: 'sharing.knows-additions',
-    source: 'none',
-    subject: 'none',
-    time,
-    limits: () => ({ items: 5000, bytes: Infinity }),
   })
   delivery.answer(postAdditionsKnown, () => true)
 
@@ -82,21 +70,5 @@ export function createAdditions({ context, delivery }: AdditionsDeps, read: Read
     receive: (account, id, { blob }, sealed) => received.put(account, `${id} ${blob}`, { id, sealed: new Uint8Array(sealed) }),
     rebuild: (account, id, ref) => rebuild(account, id, ref, 0).catch(ignoreErrors('package-invalid', 'too-large')),
     forget: received.deleteGroup,
-    async needWholePost(account, people) {
-      const known = await support.getMany(account, people)
-      return new Set(people.filter((id, at) => !isDid(id) || known[at]?.knows === false))
-    },
-    async askWhoKnows(account, people, signal) {
-      const known = await support.getMany(account, people)
-      const due = people.filter((id, at) => isDid(id) && (known[at]?.asked ?? 0) < time() - DAY)
-      for (const id of due.slice(0, MAX_ASKED)) {
-        const knows = await delivery.request(account, id, postAdditionsKnown, {}, signal).catch((error: unknown) => {
-          if (!isVivimError(error)) throw error
-          // Someone who is offline keeps their last answer.
-          return error.code === 'envelope-invalid' ? false : (known[people.indexOf(id)]?.knows ?? true)
-        })
-        await support.put(account, id, { knows, asked: time() })
-      }
-    },
   }
 }

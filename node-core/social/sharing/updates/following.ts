@@ -64,7 +64,7 @@ export interface Follower {
 export function createFollower(
   deps: SharingDeps,
   open: OpenPackage,
-  send: (account: Did, id: string, update: Update) => Promise<void>,
+  send: (account: Did, update: Update) => Promise<void>,
 ): Follower {
   const { context, library } = deps
   const { clock, records } = context
@@ -131,7 +131,7 @@ export function createFollower(
     // Preparing takes a while, and the user may have stopped meanwhile.
     const isAllowed = (await records(account).get(followedShares, id))?.automatic
     const isSent = !update.isEmpty && isAllowed && reasons.length === 0
-    if (isSent) await send(account, id, update)
+    if (isSent) await send(account, update)
     const waiting =
       update.isEmpty || isSent ? null : { turns, messages, removedTurns, reasons, digest, ...(namesUnread && { namesUnread }) }
     const hasChanged = isSent || (watch.conversation !== undefined && watch.conversation !== version)

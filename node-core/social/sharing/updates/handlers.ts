@@ -11,7 +11,6 @@ import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
 import type { Publish } from '../publisher.ts'
-import { sentTo } from '../recipients.ts'
 import { type StoredShare, shares } from '../store.ts'
 import { createFollower } from './following.ts'
 import { isPlainComparison, prepareUpdate, previewIfUnchanged, type Update, updatable } from './update.ts'
@@ -22,8 +21,7 @@ export function createUpdates(
   publish: Publish,
   view: (account: Did, id: string) => Promise<Share>,
 ): { handlers: Handlers<typeof shareUpdates>; tasks: FeatureHooks[] } {
-  const { records, scheduler } = deps.context
-  const asking = scheduler.scope('asking recipients about additions')
+  const { records } = deps.context
   const follower = createFollower(deps, open, send)
 
   async function find(account: Did, id: string): Promise<StoredShare> {
@@ -32,18 +30,16 @@ export function createUpdates(
     if (!share) throw new VivimError('not-found')
     return share
   }
-  async function send(account: Did, id: string, update: Update): Promise<void> {
+  async function send(account: Did, update: Update): Promise<void> {
     await update.save()
     await publish(account)
-    const recipients = [...(await sentTo(records(account), id)).keys()]
-    asking.run(`${account} ${id}`, () => deps.additions.askWhoKnows(account, recipients, asking.signal))
   }
   async function refreshSource(call: AccountCall, id: string): Promise<void> {
     await (await follower.sessionOf(call, updatable(await find(call.account, id)).conversation))?.read(call.signal)
   }
 
   return {
-    tasks: [{ stop: asking.stop }, follower.hooks],
+    tasks: [follower.hooks],
     handlers: {
       async 'shares.preview-update'({ share: id, refresh, ...choices }, call) {
         if (refresh) await refreshSource(call, id)
@@ -65,7 +61,7 @@ export function createUpdates(
             throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
           if (update.preview.removed.length > 0 && !replace)
             throw new VivimError('conflict', 'Some of the shared text was undone or changed. Confirm its removal from the share.')
-          if (!update.isEmpty) await send(account, id, update)
+          if (!update.isEmpty) await send(account, update)
         })
         return await view(account, id)
       },
