@@ -9,7 +9,10 @@ import { internalApi } from './internal-api.ts'
 const phoneActions = (capture: ReturnType<typeof createCapture>, dispatch: () => Dispatch): PhoneActions => ({
   async capture(account, text, signal) {
     const body = { bytes: Readable.from([Buffer.from(text)]), size: undefined, mediaType: undefined }
-    const saved = await capture.handlers['captures.paste']({}, { account, body, signal, caller: 'local', capabilities: [] })
+    const saved = await capture.handlers['captures.paste'](
+      { keepDeleted: false },
+      { account, body, signal, caller: 'local', capabilities: [] },
+    )
     return (saved as Captured).messages
   },
   sendMessage: (account, message) => internalApi(dispatch(), account)('chats.send', message),

@@ -41,7 +41,7 @@ it('says that an import left a deleted conversation out, and brings it back from
   const planted = plantedChat('gnu')
   const { conversation } = await planted.importInto(ada)
   await ada.call('conversations.delete', { conversation })
-  await openApp(ada, `/import/${(await planted.importInto(ada, true)).run}`)
+  await openApp(ada, `/import/${(await planted.importInto(ada)).run}`)
   await shows('1 conversation that you had deleted was left out.')
   await press('Bring it back')
   await user.upload(document.querySelector('input[data-kind=files]') as HTMLElement, new File([planted.exported], 'chat.json'))

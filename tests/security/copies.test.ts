@@ -1,6 +1,8 @@
 /** Private and deletion reach each kind of copy. `every-copy.test.ts` looks for kinds that are not listed here. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { testFolder } from '../kit/cleanup.ts'
 import { soon, until } from '../kit/mail/nodes.ts'
@@ -134,6 +136,54 @@ describe('a deleted chat', () => {
     await soon(async () => planted.wordsIn(await ada.call('imports.list', {}))).toEqual([])
   })
 
+  it('gives a token no name of its file, even before the sweep', async () => {
+    const planted = plantedChat('tahr')
+    const { conversation, run } = await planted.importInto(ada)
+    await remove(conversation as never)
+    const reads = [tokenReads('imports.list'), ...['get', 'report'].map((verb) => tokenReads(`imports.${verb}`, { import: run }))]
+    expect(planted.wordsIn(await Promise.all(reads))).toEqual([])
+  })
+
+  it('gives a token no name of a file that was left out', async () => {
+    const planted = plantedChat('topi')
+    await remove((await planted.importInto(ada)).conversation as never)
+    const { run } = await planted.importInto(ada)
+    expect(planted.wordsIn([await tokenReads('imports.list'), await tokenReads('imports.get', { import: run })])).toEqual([])
+    expect(planted.wordsIn(await ada.call('imports.get', { import: run }))).toEqual([planted.word.file])
+  })
+
+  it('is left out when its text is pasted again, until the user asks for it', async () => {
+    const paste = (input = {}) =>
+      ada
+        .client()
+        .upload('captures.paste', input, Readable.from([Buffer.from('User: Where do okapis live?\n\nAssistant: In forests.')]))
+    const { id } = await paste()
+    await remove(id as never)
+    expect(await paste()).toMatchObject({ id: null, deleted: true })
+    expect(await paste({ keepDeleted: false })).toMatchObject({ id })
+  })
+
+  it('keeps its notes out of an import of an earlier export of VIVIM, until the user asks for it', async () => {
+    const { conversation } = await plantedChat('suni').importInto(ada)
+    await ada.call('notes.create', { target: conversation, text: 'A remark on duikers' })
+    const exported = await buffer((await ada.client().download('export.get', { conversation: [conversation] })).bytes)
+    await remove(conversation as never)
+    async function notesAfterImport(choices = {}) {
+      await ada.client().upload('imports.upload', { name: 'vivim.zip', ...choices }, Readable.from([exported]))
+      await ada.node.idle()
+      return JSON.stringify(await ada.call('notes.list', {}))
+    }
+    expect(await notesAfterImport()).not.toContain('duikers')
+    expect(await notesAfterImport({ keepDeleted: false })).toContain('duikers')
+  })
+
+  it('returns with a click on the extension', async () => {
+    const planted = plantedChat('oribi')
+    const conversation = await planted.saveLink(ada)
+    await remove(conversation as never)
+    expect(await planted.saveLink(ada)).toBe(conversation)
+  })
+
   it('loses the title of its revoked share, also if the node stopped before it erased that', async () => {
     const planted = plantedChat('urial')
     const { conversation } = await planted.importInto(world.laptop)
@@ -146,10 +196,10 @@ describe('a deleted chat', () => {
   it('is left out of a later export, until the user asks for it', async () => {
     const planted = plantedChat('vicuna')
     await remove((await planted.importInto(ada)).conversation as never)
-    const { conversation, run } = await planted.importInto(ada, true)
+    const { conversation, run } = await planted.importInto(ada)
     expect(conversation).toBeUndefined()
     expect((await ada.call('imports.report', { import: run })).conversations).toMatchObject({ imported: 0, deleted: 1 })
-    const again = await planted.importInto(ada)
+    const again = await planted.importInto(ada, { keepDeleted: false })
     expect((await ada.call('imports.report', { import: again.run })).conversations).toMatchObject({ imported: 1, restored: 1 })
   })
 

@@ -201,7 +201,7 @@ async function openPaths(
   { request, paths, private: isPrivate }: Extract<ToNode, { type: 'open' }>,
 ): Promise<FromNode> {
   try {
-    const { id } = await client.call('imports.open', { paths, private: isPrivate, keepDeleted: true })
+    const { id } = await client.call('imports.open', { paths, private: isPrivate })
     return { type: 'opened', request, answer: { import: id } }
   } catch (error) {
     const { code, title, detail } = toProblem(error)

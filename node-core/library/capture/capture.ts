@@ -29,6 +29,7 @@ interface CaptureDeps {
 interface SaveOptions {
   automatic?: ChatSite | undefined
   isPrivate?: boolean | undefined
+  restoresDeleted: boolean
 }
 type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
@@ -102,7 +103,7 @@ export function createCapture(
     name: string,
     bytes: Bytes,
     signal: AbortSignal,
-    { automatic, isPrivate }: SaveOptions,
+    { automatic, isPrivate, restoresDeleted }: SaveOptions,
   ): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
@@ -110,6 +111,7 @@ export function createCapture(
     const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now(), automatic !== undefined), {
       ...repeated,
       private: isPrivate,
+      restoresDeleted,
     })
     const late = new AbortController()
     const cancelTimer = context.after(WAIT_MS, () => late.abort())
@@ -124,7 +126,8 @@ export function createCapture(
     if (state === 'cancelled') throw new VivimError('cancelled')
     const unsaved = { id: null, import: run, messages: 0, incomplete: false, missingFiles: 0 }
     if (state !== 'done' || !report) return unsaved
-    if (report.warnings.some(({ code }) => code === 'capture-deleted')) return { ...unsaved, deleted: true }
+    if (report.conversations.deleted || report.warnings.some(({ code }) => code === 'capture-deleted'))
+      return { ...unsaved, deleted: true }
     if (automatic) await sources.report(account, automatic, null)
     const conversation = await importedBy(account, run)
     if (!conversation) throw new VivimError('import-damaged', report.conversations.unreadable[0]?.reason)
@@ -165,7 +168,11 @@ export function createCapture(
         return { path: await extensionFolder.write() }
       },
       'extension.capture': ({ automatic }, { account, body, signal }) =>
-        save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, { automatic }),
+        save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, {
+          automatic,
+          // A click on the extension asks for this very conversation.
+          restoresDeleted: !automatic,
+        }),
       async 'extension.report'({ site, stopped }, { account }) {
         await sources.report(account, site, stopped)
         return {}
@@ -186,6 +193,7 @@ export function createCapture(
           : { site: 'text', replies: [text], ...answer }
         return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal, {
           isPrivate: input.private,
+          restoresDeleted: input.keepDeleted === false,
         })
       },
     },

@@ -1,6 +1,7 @@
 /** Removes deleted conversations' names from the list of imports. A file with one chat is often named after that chat. */
 import { isDeepStrictEqual } from 'node:util'
 import { deletedName } from '../../contract/api/library/imports.ts'
+import type { Reader } from '../../ports/storage.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { ImportJobsDeps } from './job.ts'
 import { type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
@@ -8,11 +9,11 @@ import { type ImportOwner, type ImportRecord, importsIn, putQuery } from './reco
 const selectLeft = 'SELECT import, count(*) AS items FROM import_item WHERE account = ? GROUP BY import'
 
 /** Drops every file name and warning that could name a deleted conversation, because the record does not say which do. */
-function withoutNames(record: ImportRecord, left: number): ImportRecord {
+function withoutNames(record: ImportRecord, left: number, leftOut = 0): ImportRecord {
   const { report, paths } = record
   if (!report) return record
   const { imported, updated, unchanged, unreadable } = report.conversations
-  if (left >= imported + updated + unchanged + report.documents) return record
+  if (left >= imported + updated + unchanged + report.documents + leftOut) return record
   const isOneExport = left > 0 && paths.length <= 1
   const name = isOneExport ? record.name : left > 0 ? `${paths.length} files` : deletedName
   const warnings = report.warnings
@@ -20,6 +21,13 @@ function withoutNames(record: ImportRecord, left: number): ImportRecord {
     .map((warning) => ({ ...warning, ref: '' }))
   const conversations = { ...report.conversations, unreadable: left > 0 ? unreadable : [] }
   return { ...record, name, paths: isOneExport ? paths : [], report: { ...report, name, warnings, conversations } }
+}
+
+/** The record as the sweep will leave it. This also hides the names of what the import left out, which the owner needs to bring it back. */
+export async function withoutDeletedNames(reader: Reader, account: number, record: ImportRecord): Promise<ImportRecord> {
+  const sql = 'SELECT count(*) AS items FROM import_item WHERE account = ? AND import = ?'
+  const left = await reader.get<{ items: number }>(sql, [account, record.id])
+  return withoutNames(record, left?.items ?? 0, record.report?.conversations.deleted)
 }
 
 export async function forgetDeleted(

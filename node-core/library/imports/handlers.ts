@@ -12,6 +12,7 @@ import type { Reader } from '../../ports/storage.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
 import { type ScopedCall, whereOpen } from '../conversations/index.ts'
 import { folderEntries, type Pack } from './folder-upload.ts'
+import { withoutDeletedNames } from './forget-deleted.ts'
 import type { LiveProgress } from './job.ts'
 import type { ImportJobs } from './jobs.ts'
 import { type ImportOwner, type ImportRecord, listImports } from './records.ts'
@@ -38,7 +39,7 @@ const without = <T extends Counts>(all: T, closed: Counts): T => ({
 const choicesIn = ({ private: isPrivate, keepDeleted, ...answer }: Omit<Input<(typeof imports)['imports.upload']>, 'name'>) => ({
   answer: answerIn(answer),
   private: isPrivate,
-  keepDeleted,
+  restoresDeleted: keepDeleted === false,
 })
 
 /**
@@ -88,6 +89,12 @@ export function importHandlers({
     )
     return closed?.conversations ? closed : undefined
   }
+  /** Does not wait for the sweep. Until an import has a report, its file may be that of a deleted conversation. */
+  async function withOpenNames(call: ScopedCall, record: ImportRecord): Promise<ImportRecord> {
+    if (!(await call.scope()).openCopies) return record
+    return record.report ? await withoutDeletedNames(reader, accountOf(call.account).id, record) : { ...record, name: closedName }
+  }
+  const viewFor = async (call: ScopedCall, record: ImportRecord) => runView(await withOpenNames(call, record))
   async function openImport(call: ScopedCall, id: ImportId): Promise<Uint8Array> {
     if (await closedIn(call, fromBase32(id))) throw new VivimError('not-found')
     return fromBase32(id)
@@ -99,7 +106,7 @@ export function importHandlers({
   async function watch(call: ScopedCall, id: ImportId): ReturnType<ImportJobs['get']> {
     const { record, progress } = await jobs.get(accountOf(call.account), fromBase32(id))
     const closed = await closedIn(call, record.id)
-    if (!closed) return { record, progress }
+    if (!closed) return { record: await withOpenNames(call, record), progress }
     return { record: { ...without(record, closed), name: closedName }, progress: progress && without(progress, closed) }
   }
 
@@ -117,7 +124,13 @@ export function importHandlers({
       const { record } = await jobs.get(accountOf(account), fromBase32(id))
       if (!isRestorable(record)) throw new VivimError('import-not-resumable', 'Import the file again.')
       const { name, paths, within, download, answer } = record
-      const options = { ...(within !== undefined && { within }), download, answer, private: record.private }
+      const options = {
+        ...(within !== undefined && { within }),
+        download,
+        answer,
+        private: record.private,
+        restoresDeleted: true,
+      }
       return runView(await jobs.openPaths(accountOf(account), name, paths, options))
     },
     'imports.list': (paging, call) =>
@@ -133,7 +146,7 @@ export function importHandlers({
         },
         async ({ id, private: isPrivate }) => {
           const isClosed = (isPrivate && (await call.scope()).open) || (await closedIn(call, id))
-          return isClosed ? undefined : runView((await jobs.get(accountOf(call.account), id)).record)
+          return isClosed ? undefined : viewFor(call, (await jobs.get(accountOf(call.account), id)).record)
         },
       ),
     async 'imports.get'({ import: id }, call) {
@@ -141,16 +154,17 @@ export function importHandlers({
       return { ...runView(record), progress: progress && progressView(progress) }
     },
     async 'imports.report'({ import: id }, call) {
-      const { record } = await jobs.get(accountOf(call.account), await openImport(call, id))
+      const record = await withOpenNames(call, (await jobs.get(accountOf(call.account), await openImport(call, id))).record)
       if (!record.report) throw new VivimError('not-found', 'The import has not finished yet.')
       const outdatedShares = (await Promise.all(shareFinders.map((find) => find(id, call)))).flat()
       return { ...record.report, state: record.state, ...(outdatedShares.length > 0 && { outdatedShares }) }
     },
     'imports.cancel': async ({ import: id }, call) =>
-      runView(await jobs.cancel(accountOf(call.account), await openImport(call, id))),
+      viewFor(call, await jobs.cancel(accountOf(call.account), await openImport(call, id))),
     'imports.resume': async ({ import: id, ...answer }, call) =>
-      runView(await jobs.resume(accountOf(call.account), await openImport(call, id), answerIn(answer))),
-    'imports.undo': async ({ import: id }, call) => runView(await jobs.undo(accountOf(call.account), await openImport(call, id))),
+      viewFor(call, await jobs.resume(accountOf(call.account), await openImport(call, id), answerIn(answer))),
+    'imports.undo': async ({ import: id }, call) =>
+      viewFor(call, await jobs.undo(accountOf(call.account), await openImport(call, id))),
     async *'imports.events'({ import: id }, call) {
       const { signal } = call
       for (;;) {

@@ -9,9 +9,9 @@ import type { RunReport } from './run.ts'
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
-const inputOf = ({ staged, name, paths, within, watched, keepDeleted, repair }: ImportRecord): StartImport['input'] => ({
+const inputOf = ({ staged, name, paths, within, restoresDeleted, repair }: ImportRecord): StartImport['input'] => ({
   ...(staged ? { staged, name } : { paths, ...(within !== undefined && { within }), ...(repair && { repair }) }),
-  ...((watched || keepDeleted) && { keepDeleted: true }),
+  ...(!restoresDeleted && { keepDeleted: true }),
 })
 
 /** `isClosing` returns true while the node or the job's account is closing. */

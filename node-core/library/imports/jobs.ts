@@ -17,7 +17,7 @@ export interface ImportJobs {
     account: ImportOwner,
     name: string,
     bytes: AsyncIterable<Uint8Array>,
-    options?: Pick<ImportRecord, 'watched' | 'session' | 'answer' | 'private' | 'keepDeleted'>,
+    options?: Pick<ImportRecord, 'watched' | 'session' | 'answer' | 'private' | 'restoresDeleted'>,
   ): Promise<ImportRecord>
   /** Queues local files and folders. */
   openPaths(
@@ -25,7 +25,10 @@ export interface ImportJobs {
     name: string,
     paths: string[],
     /** `watched` is set for auto-imports, which manual imports preempt. */
-    options?: Pick<ImportRecord, 'within' | 'watched' | 'download' | 'repair' | 'session' | 'answer' | 'private' | 'keepDeleted'>,
+    options?: Pick<
+      ImportRecord,
+      'within' | 'watched' | 'download' | 'repair' | 'session' | 'answer' | 'private' | 'restoresDeleted'
+    >,
   ): Promise<ImportRecord>
   /** Reads a growing session again as part of its finished import. Resolves to nothing if that did not succeed. */
   extend(account: ImportOwner, id: Uint8Array, paths: string[]): Promise<ImportRecord | undefined>
@@ -268,14 +271,14 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       if (activeStates.includes(record.state)) throw new VivimError('import-running')
       if (answer && record.state === 'failed' && record.error?.choices) {
         // A failed import is undone in the log, so its id cannot be used again.
-        const { name, staged, paths, download, keepDeleted } = record
+        const { name, staged, paths, download, restoresDeleted } = record
         const job = begin(account, {
           ...newRecord(name, 'waiting'),
           staged,
           paths,
           answer,
           download,
-          keepDeleted,
+          restoresDeleted,
           private: record.private,
         })
         await enqueue(job)

@@ -33,8 +33,8 @@ export interface ImportRecord {
   answer?: SpeakerAnswer | undefined
   /** Its conversations are private from the start. */
   private?: boolean | undefined
-  /** It leaves out the conversations that the user has deleted. A `watched` import always does. */
-  keepDeleted?: boolean | undefined
+  /** The user asked to bring back the deleted conversations in it. Otherwise they are left out. */
+  restoresDeleted?: boolean | undefined
   format: string | null
   report: ImportReport | null
   error: NonNullable<ImportReport['error']> | null
@@ -77,7 +77,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         answer,
         private: record.private,
         download: record.download,
-        keepDeleted: record.keepDeleted,
+        restoresDeleted: record.restoresDeleted,
         format,
         report,
         error,

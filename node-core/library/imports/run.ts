@@ -1,11 +1,12 @@
 /** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
 
 import type { ImportReport } from '../../contract/api/library/imports.ts'
+import type { Source } from '../../contract/content.ts'
 import { ignoreErrors, isVivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
 import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { Intake, StoredVersion } from '../../ports/intake.ts'
+import type { Intake, PersonalRecord, StoredVersion } from '../../ports/intake.ts'
 import { readAccountHolder } from './account-holder.ts'
 import { linkCopy } from './authors.ts'
 import { finishConversation, isDocument } from './finish.ts'
@@ -134,14 +135,26 @@ async function importSource(
     if (recent.length < MAX_SESSION_FINDINGS) recent.push(finding)
   }
 
+  const wasMergedAsDeleted = async (source: Source, key: string): Promise<boolean> =>
+    Boolean(wasDeletedBeforeMerge?.(source, key)) && !(await intake.find(source, key))
+
+  async function addPersonal(record: PersonalRecord): Promise<void> {
+    if (record.conversation) {
+      const { source, key } = record.conversation
+      await intake.flush()
+      // The notes of a deleted conversation would become notes of their own.
+      if ((await intake.isDeleted(source, key)) || (await wasMergedAsDeleted(source, key))) return
+    }
+    await intake.personal(record)
+  }
+
   async function add(item: Extract<ImportItem, { type: 'conversation' }>, format: Format | undefined): Promise<void> {
     const { ref, conversation } = item
     const { source, key } = conversation
     const isStored = async (): Promise<boolean> => (await intake.find(source, key)) !== undefined
     if (onlyDamaged ? !(await intake.needsRepair(source, key)) : isRepair && !(await isStored())) return
     const isDeleted = await intake[keepsDeleted ? 'keepDeleted' : 'isDeleted'](source, key)
-    if (keepsDeleted && (isDeleted || (wasDeletedBeforeMerge?.(source, key) && !(await isStored()))))
-      return tally.countDeleted('deleted')
+    if (keepsDeleted && (isDeleted || (await wasMergedAsDeleted(source, key)))) return tally.countDeleted('deleted')
     const { findings, shapes } = await finishConversation(item, format, intake)
     if (format?.source === 'codex' && (await linkCopy(conversation, intake.findPrompted)) && !(await isStored()))
       return tally.note({ type: 'warning', ref, reason: importReason('copy-skipped') })
@@ -172,7 +185,7 @@ async function importSource(
     if (format && item.type === 'conversation') productive.add(format)
     isAccountedFor ||= item.type !== 'warning' || item.reason.code === 'capture-deleted'
     if (item.type === 'conversation') await add(item, format)
-    else if (item.type === 'personal') await intake.personal(item.personal)
+    else if (item.type === 'personal') await addPersonal(item.personal)
     else note(item)
     if (item.type === 'warning' && item.unknown && format) tally.addShapes(format.source, [item.unknown])
     tell()

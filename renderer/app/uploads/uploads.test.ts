@@ -92,7 +92,7 @@ it('imports a file directly from disk when its local path is known, and uploads 
   await settled()
   expect(opened).toEqual(['here', 'elsewhere'])
   expect(arrived).toEqual(['run'])
-  expect(asked.map(({ input }) => input)).toEqual([{ name: 'elsewhere', keepDeleted: true }])
+  expect(asked.map(({ input }) => input)).toEqual([{ name: 'elsewhere' }])
   uploads.add(files('missing'))
   await settled()
   await settled()

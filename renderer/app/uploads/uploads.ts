@@ -140,7 +140,7 @@ async function begin(
   onSent: (bytes: number, at: number) => void,
 ): Promise<ImportRun> {
   const name = picked.name.toWellFormed().trim().slice(0, nameLimit) || 'export'
-  const input = { name, ...(picked.isPrivate && { private: true }), ...(!picked.restores && { keepDeleted: true }) }
+  const input = { name, ...(picked.isPrivate && { private: true }), ...(picked.restores && { keepDeleted: false }) }
   const [only] = picked.files
   if (!only) throw new VivimError('import-empty')
   if (!picked.folder) return await upload(imports['imports.upload'], input, only.file, { signal, onSent })

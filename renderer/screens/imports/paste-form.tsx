@@ -55,7 +55,12 @@ export function PasteForm({
   const answer = isOffered ? chosen : choices.length > 0 ? { document: true } : undefined
   const save = useMutation({
     mutationFn: () =>
-      client.upload(capture['captures.paste'], { ...answer, ...(isPrivate && { private: true }) }, new Blob([pasted])),
+      // Pasting one chat asks for it, even if it was deleted.
+      client.upload(
+        capture['captures.paste'],
+        { ...answer, keepDeleted: false, ...(isPrivate && { private: true }) },
+        new Blob([pasted]),
+      ),
     onSuccess(result) {
       setPasted('')
       if (!isUnsent(result) && result.id) saved?.(result.id)

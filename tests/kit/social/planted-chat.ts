@@ -43,8 +43,8 @@ export function plantedChat(name: string) {
       message(3, [{ type: 'text', text: 'Here it is.' }, artifact('rewrite', `# Plan\n\nOnly the ${word.document}.`)]),
     ],
   }
-  const upload = (node: SocialNode, bytes: string, keepDeleted = false) =>
-    node.client().upload('imports.upload', { name: `${word.file}.json`, keepDeleted }, Readable.from([Buffer.from(bytes)]))
+  const upload = (node: SocialNode, bytes: string, choices: object) =>
+    node.client().upload('imports.upload', { name: `${word.file}.json`, ...choices }, Readable.from([Buffer.from(bytes)]))
   return {
     word,
     exported: JSON.stringify([chat]),
@@ -54,8 +54,8 @@ export function plantedChat(name: string) {
       return Object.values(word).filter((one) => text.includes(one))
     },
     /** Imports it as one file. */
-    async importInto(node: SocialNode, keepDeleted = false) {
-      const { id } = await upload(node, JSON.stringify([chat]), keepDeleted)
+    async importInto(node: SocialNode, choices: { keepDeleted?: boolean } = {}) {
+      const { id } = await upload(node, JSON.stringify([chat]), choices)
       await until(async () => (await node.call('imports.get', { import: id })).state === 'done')
       await node.node.idle()
       const conversation = (await node.call('conversations.list', { import: id })).items[0]?.id as ConversationId

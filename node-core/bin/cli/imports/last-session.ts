@@ -77,6 +77,11 @@ export async function importLastSession(
   let imported = newest.key === undefined ? items[0] : undefined
   for (const item of items)
     if (!imported && (await node.call('conversations.get', { conversation: item.id }, signal)).key === newest.key) imported = item
+  if (!imported && conversations.deleted)
+    throw new VivimError(
+      'not-found',
+      `You deleted the newest session, of ${newest.program}. “vivim import --restore-deleted” brings it back.`,
+    )
   const [damage] = conversations.unreadable
   if (state !== 'done' || !imported || damage) {
     const reason = error?.detail ?? (damage ? `${damage.ref}: ${damage.reason}.` : 'It has no messages.')

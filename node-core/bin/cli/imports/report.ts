@@ -35,8 +35,7 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
     ...(documents > 0
       ? [`  Documents      ${pluralize(documents, 'project, memory or similar item', 'projects, memories and similar items')}`]
       : []),
-    ...(restored > 0 ? ['  “--keep-deleted” leaves deleted conversations out of an import.'] : []),
-    ...(deleted > 0 ? ['  To bring the deleted ones back, run “vivim import FILE”.'] : []),
+    ...(deleted > 0 ? ['  To bring the deleted ones back, run “vivim import --restore-deleted FILE”.'] : []),
     ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
     ...(warnings.some(({ code }) => code === 'labels-unknown') ? ['  “vivim import - --me LABEL” splits it.'] : []),
     ...(report.notUnderstood

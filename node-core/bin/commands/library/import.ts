@@ -30,7 +30,8 @@ export const importCommand = command({
     'assistant': { type: 'string', value: 'LABEL', takes: validators.name, summary: 'with --me: the label of the answers' },
     'document': { type: 'boolean', summary: 'keeps a text whole, without speakers' },
     'private': { type: 'boolean', summary: 'makes it private before any assistant can read it' },
-    'keep-deleted': { type: 'boolean', summary: 'leaves out the conversations that you have deleted' },
+    'restore-deleted': { type: 'boolean', summary: 'brings back the conversations that you have deleted, with their notes' },
+    'keep-deleted': { type: 'boolean', summary: 'leaves them out, which is the default' },
     'yes': { type: 'boolean', summary: 'does not ask whether to make it private' },
   },
   examples: [
@@ -52,6 +53,8 @@ export const importCommand = command({
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
+    if (values['restore-deleted'] && values['keep-deleted'])
+      throw new VivimError('bad-request', 'Give either --restore-deleted or --keep-deleted.')
     const answer = answerIn(values)
     const isLink = words.length === 1 && isAddress(words[0] ?? '')
     const paths = words.map((path) => resolve(path))
@@ -64,13 +67,12 @@ export const importCommand = command({
     await using node = await context.connect()
     const mayAsk = !piped && !values.yes && !terminal.json
     const isPrivate = values.private || (await offerPrivate(context, node, mayAsk))
-    const choices = { ...answer, ...(isPrivate && { private: true }) }
-    const ofExport = { ...choices, ...(values['keep-deleted'] && { keepDeleted: true }) }
+    const choices = { ...answer, ...(isPrivate && { private: true }), ...(values['restore-deleted'] && { keepDeleted: false }) }
     async function start(): Promise<ImportId> {
-      if (!input) return (await node.call('imports.open', { paths, ...ofExport }, signal)).id
+      if (!input) return (await node.call('imports.open', { paths, ...choices }, signal)).id
       if (input.pasted || (answer && values.name === undefined))
         return (await node.upload('captures.paste', choices, input.bytes, signal)).import
-      return (await node.upload('imports.upload', { name: values.name ?? 'export', ...ofExport }, input.bytes, signal)).id
+      return (await node.upload('imports.upload', { name: values.name ?? 'export', ...choices }, input.bytes, signal)).id
     }
     const code = await trackImport(context, node, await start())
     if (code !== 1 && !terminal.json) await sayWhatIsClosed(context, node)

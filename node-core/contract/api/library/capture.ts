@@ -6,8 +6,8 @@ import { sources } from '../../content.ts'
 import { speakerAnswer } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
 import { versionPattern } from '../../versions.ts'
-import { conversationId, count, importAsPrivate, importId, label, nothing, time } from '../fields.ts'
-import { finding } from './imports.ts'
+import { conversationId, count, importId, label, nothing, time } from '../fields.ts'
+import { finding, importChoices } from './imports.ts'
 
 const captured = z
   .object({
@@ -18,7 +18,7 @@ const captured = z
     missingFiles: count.describe('Files that the conversation refers to and the capture lacks.'),
     warnings: z.array(finding).optional().describe('The warnings of the import’s report, if it has any.'),
     unchanged: z.literal(true).optional().describe('An automatic save brought nothing new.'),
-    deleted: z.literal(true).optional().describe('An automatic save was skipped, because the conversation was deleted.'),
+    deleted: z.literal(true).optional().describe('Nothing was saved, because you had deleted the conversation.'),
   })
   .meta({ id: 'Captured' })
 export type Captured = z.output<typeof captured>
@@ -60,7 +60,7 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: speakerAnswer.extend({ private: importAsPrivate }),
+    input: speakerAnswer.extend(importChoices),
     output: captured,
     errors: [...importErrors, 'site-challenge', 'not-found', 'peer-unreachable'],
   },

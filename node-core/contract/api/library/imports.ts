@@ -138,9 +138,12 @@ const progress = z
   .meta({ id: 'ImportProgress' })
 
 const one = z.strictObject({ import: importId })
-const choices = {
+export const importChoices = {
   private: importAsPrivate,
-  keepDeleted: z.boolean().optional().describe('Leaves out the conversations that you have deleted. By default they return.'),
+  keepDeleted: z
+    .boolean()
+    .optional()
+    .describe('By default, conversations that you have deleted are left out, with their notes. False brings them back.'),
 }
 
 export const imports = defineMethods({
@@ -151,7 +154,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: speakerAnswer.extend({ name: label.describe('The file’s name.'), ...choices }),
+    input: speakerAnswer.extend({ name: label.describe('The file’s name.'), ...importChoices }),
     output: run,
     errors: ['import-empty', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -164,7 +167,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: z.strictObject({ name: label.describe('The folder’s name.'), ...choices }),
+    input: z.strictObject({ name: label.describe('The folder’s name.'), ...importChoices }),
     output: run,
     errors: ['import-empty', 'import-unsafe-name', 'import-bomb', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -175,7 +178,7 @@ export const imports = defineMethods({
     callers: 'local',
     input: speakerAnswer.extend({
       paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.'),
-      ...choices,
+      ...importChoices,
     }),
     output: run,
     errors: ['not-found', 'import-empty', 'storage-full', 'quota-exceeded'],
