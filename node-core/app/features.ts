@@ -1,6 +1,7 @@
 /** The features that follow the library's, each after the ones it uses. Those of the network and the social ones have their own files. */
 
 import { decoded } from '../contract/method.ts'
+import { newestPosition } from '../log/tail.ts'
 import { internalApi } from './internal-api.ts'
 import { libraryFeatures } from './library-features.ts'
 import { socialFeatures } from './social-features.ts'
@@ -69,6 +70,7 @@ export const features = socialFeatures
     create: async (context, { library, notifications, dispatch }) =>
       (await import('../base/live/live.ts')).createLive(context, {
         changes: library.handlers['events.stream'],
+        newest: (account) => newestPosition(context.reader, context.accountOf(account).id),
         hints: notifications.handlers['notifications.stream'],
         methods: () => dispatch().methods,
         callAs({ account, session, device, direct, capabilities }, name, input, signal) {

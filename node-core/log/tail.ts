@@ -46,6 +46,11 @@ export interface Tail {
   wakeups: Wakeups
 }
 
+/** The position of an account's newest event, or 0. */
+export const newestPosition = async (reader: Reader, account: number): Promise<number> =>
+  (await reader.get<{ position: number | null }>('SELECT max(position) AS position FROM event WHERE account = ?', [account]))
+    ?.position ?? 0
+
 /** Yields every event after `position`, then new ones, until the signal aborts. Holds one page in memory. */
 export async function* tailLog(
   { reader, account, sealer, wakeups }: Tail,

@@ -15,12 +15,17 @@ const retryDelays = { first: 500, most: 15_000 }
 /** How long a subscription waits for the stream, in milliseconds. The leader tab may be frozen. */
 const patienceMs = 5000
 
+/** How long a flush waits for its marker, in milliseconds. */
+const flushPatienceMs = 3000
+
 export interface Live {
   /** Whether the node is responding. */
   readonly reachable: boolean
   subscribe(changed: () => void): () => void
   /** Reconnects now, skipping the backoff. */
   retry(): void
+  /** Resolves to true once every change that the node has made so far was reported, or to false if the stream cannot tell. */
+  flush(): Promise<boolean>
   /**
    * Like `Client.listen`, without a connection of its own. A JSON method yields its result, and again whenever that differs.
    * Error: `unavailable` while there is no stream.
@@ -94,7 +99,8 @@ export function connectLive(
     } else if (message.event.event === 'changed') {
       lastEventId = message.event.id ?? lastEventId
       changed(message.event.data.subjects ?? everything)
-    } else if (message.event.event !== 'ready') inboxes.get(message.event.data.subscription)?.(message.event)
+    } else if (message.event.event === 'flushed') inboxes.get(message.event.data.marker)?.(message.event)
+    else if (message.event.event !== 'ready') inboxes.get(message.event.data.subscription)?.(message.event)
   }
   function send(message: TabMessage): void {
     if (signal.aborted) return
@@ -188,6 +194,19 @@ export function connectLive(
       return () => events.removeEventListener('state', listener)
     },
     retry: () => send({ say: 'retry' }),
+    async flush() {
+      const { stream } = state
+      if (!stream) return false
+      const marker = `${tabs.id}.${++count}`
+      const { promise, resolve } = Promise.withResolvers<boolean>()
+      const timer = setTimeout(resolve, flushPatienceMs, false)
+      inboxes.set(marker, ({ event }) => resolve(event === 'flushed'))
+      client.call(methods['live.flush'], { stream, marker }).catch(() => resolve(false))
+      const hasArrived = await promise
+      clearTimeout(timer)
+      inboxes.delete(marker)
+      return hasArrived
+    },
     listen,
     async follow(method, input, receive, stop, opened) {
       for (let failures = 1; !stop.aborted && !signal.aborted; failures++) {

@@ -10,6 +10,7 @@ import { ToastProvider } from '../components/overlays/toasts.tsx'
 import { reloaderOf } from '../queries/changes.ts'
 import { useWarmUpSearch } from '../queries/library/search.ts'
 import { AppQueryClient } from '../queries/query-client.ts'
+import { createWrites, WritesContext } from '../queries/writes.ts'
 import { prefetchHome } from '../screens/library/home/prefetch.ts'
 import { ClientProvider } from './client-context.tsx'
 import { useClock } from './clock.tsx'
@@ -26,6 +27,7 @@ import { useRandom } from './random-context.tsx'
 import { Routes } from './routes.tsx'
 import { useSession } from './session/session-context.tsx'
 import { PaletteFallback } from './shell/error-screens.tsx'
+import { FailedReads } from './shell/failed-reads.tsx'
 import { Shell } from './shell/shell.tsx'
 import { UpdatePrompt } from './shell/update-prompt.tsx'
 import { createTabGroup } from './tabs.ts'
@@ -61,7 +63,8 @@ export function SignedIn({ client }: { client: Client }) {
   const paired = usePairedDevice()
   const session = device ?? id ?? paired
   const held = useOffline()
-  const [queries] = useState(() => newQueries(() => held?.offline.currentState.figures?.away === true))
+  const isAway = useCallback(() => held?.offline.currentState.figures?.away === true, [held])
+  const [queries] = useState(() => newQueries(isAway))
   const host = useHost()
   const random = useRandom()
   const now = useClock()
@@ -96,6 +99,7 @@ export function SignedIn({ client }: { client: Client }) {
     return () => abort.abort()
   }, [client, queries, session, paired, random, now])
   const shared = useMemo(() => live && overLive(client, live), [client, live])
+  const writes = useMemo(() => live && createWrites(client, queries, live, isAway), [client, queries, live, isAway])
 
   // Refetch when switching between the node and the offline cache.
   const { version } = useOfflineState()
@@ -107,40 +111,42 @@ export function SignedIn({ client }: { client: Client }) {
     live?.retry()
   }, [version, queries, live])
 
-  if (!live || !shared) return null
+  if (!live || !shared || !writes) return null
   return (
     <ClientProvider value={shared}>
       <QueryClientProvider client={queries}>
         <LiveProvider value={live}>
-          <ToastProvider>
-            {!alone && <PreloadPalette />}
-            {path === '/search' && <WarmUpSearch />}
-            <UpdatePrompt />
-            <RegistryProvider value={registry}>
-              <UploadsProvider>
-                {alone ? (
-                  <Suspense>
-                    <CaptureWindow />
-                  </Suspense>
-                ) : (
-                  <Shell openPalette={openPalette}>
-                    <Routes />
-                  </Shell>
-                )}
-                {!alone && <PastedInvites />}
-                {palette && (
-                  <ErrorBoundary fallback={<PaletteFallback close={closePalette} />}>
-                    <lazyPalette.Part close={closePalette} />
-                  </ErrorBoundary>
-                )}
-                {host.offers('commands.state') && !alone && (
-                  <Suspense>
-                    <HostBridge registry={registry} />
-                  </Suspense>
-                )}
-              </UploadsProvider>
-            </RegistryProvider>
-          </ToastProvider>
+          <WritesContext value={writes}>
+            <ToastProvider standing={<FailedReads />}>
+              {!alone && <PreloadPalette />}
+              {path === '/search' && <WarmUpSearch />}
+              <UpdatePrompt />
+              <RegistryProvider value={registry}>
+                <UploadsProvider>
+                  {alone ? (
+                    <Suspense>
+                      <CaptureWindow />
+                    </Suspense>
+                  ) : (
+                    <Shell openPalette={openPalette}>
+                      <Routes />
+                    </Shell>
+                  )}
+                  {!alone && <PastedInvites />}
+                  {palette && (
+                    <ErrorBoundary fallback={<PaletteFallback close={closePalette} />}>
+                      <lazyPalette.Part close={closePalette} />
+                    </ErrorBoundary>
+                  )}
+                  {host.offers('commands.state') && !alone && (
+                    <Suspense>
+                      <HostBridge registry={registry} />
+                    </Suspense>
+                  )}
+                </UploadsProvider>
+              </RegistryProvider>
+            </ToastProvider>
+          </WritesContext>
         </LiveProvider>
       </QueryClientProvider>
     </ClientProvider>

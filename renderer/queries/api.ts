@@ -14,7 +14,7 @@ import {
 import { useEffect, useMemo } from 'react'
 import type { z } from 'zod'
 import { apiRoot, type Method, type Output } from '../../node-core/contract/method.ts'
-import type { Shows } from '../../node-core/contract/subjects.ts'
+import { everything, type Shows } from '../../node-core/contract/subjects.ts'
 import type { ItemOf } from '../all-items.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useLive } from '../app/live-context.tsx'
@@ -144,7 +144,10 @@ export function useWrite<M extends Method>(method: M, options?: UseMutationOptio
 export type Action = (call: Client['call']) => Promise<unknown>
 
 /** Returns a function for an action's `onSuccess`, which resolves once the screen shows what the action has changed. */
-export const useCaughtUp = (): (() => Promise<void>) => reloaderOf(useQueryClient()).caughtUp
+export function useCaughtUp(): () => Promise<void> {
+  const reloader = reloaderOf(useQueryClient())
+  return useMemo(() => () => reloader.reload(everything), [reloader])
+}
 
 /** Runs API calls, and stays pending until the screen shows their result. */
 export function useAction() {

@@ -55,21 +55,15 @@ it.each([
   expect(load).toHaveBeenCalledTimes(2)
 })
 
-it('reloads only what the notice of an action names', async () => {
-  const { load, changed, caughtUp } = await shown(['chat'])
-  const done = caughtUp()
-  changed([{ kind: 'post', id: 'one' }])
-  await vi.advanceTimersByTimeAsync(2000)
-  await done
-  expect(load).not.toHaveBeenCalled()
-})
-
-it('reloads everything after an action of which no notice comes', async () => {
-  const { load, caughtUp } = await shown(['chat'], 100)
+it('reloads the library at once for a write, and resolves when the result is there', async () => {
+  const { load, changed, reload } = await shown(['library'], 100)
   const done = vi.fn()
-  void caughtUp().then(done)
-  await vi.advanceTimersByTimeAsync(450)
+  changed([{ kind: 'library' }])
+  void reload([]).then(done)
+  await vi.advanceTimersByTimeAsync(50)
   expect([load.mock.calls.length, done.mock.calls.length]).toEqual([1, 0])
   await vi.advanceTimersByTimeAsync(100)
   expect(done).toHaveBeenCalled()
+  await vi.advanceTimersByTimeAsync(2000)
+  expect(load).toHaveBeenCalledTimes(1)
 })

@@ -325,6 +325,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'live.stream': 'read',
   'live.open': 'read',
   'live.subscribe': 'read',
+  'live.flush': 'read',
   'live.unsubscribe': 'read',
   'watching.list': 'admin',
   'watching.suggest': 'admin',
@@ -570,6 +571,7 @@ const special: Record<string, Record<string, unknown>> = {
   'drafts.get': { place: 'share' },
   'drafts.set': { place: 'share' },
   'live.subscribe': { stream: id, subscription: 'one', route: 'GET /api/v1/status' },
+  'live.flush': { stream: id, marker: 'one' },
   'live.unsubscribe': { stream: id, subscription: 'one' },
   'watching.set': { kind: 'exports' },
 }

@@ -7,8 +7,8 @@ import { foreground } from '../../util/foreground.ts'
 export interface Changes {
   /** Reports changed subjects. Records and caches do so themselves, so call it only for other state that a screen shows. */
   announce(account: Did, subjects: readonly Subject[]): void
-  /** Calls `listener` with the subjects that have changed since its last call, until `signal` aborts. */
-  follow(account: Did, listener: (subjects: readonly Subject[]) => void, signal: AbortSignal): void
+  /** Calls `listener` with the subjects that have changed since its last call, until `signal` aborts. The result calls it at once. */
+  follow(account: Did, listener: (subjects: readonly Subject[]) => void, signal: AbortSignal): () => void
   /** The time since the last change. Undefined if there was none since the account opened. */
   quietMs(account: Did): number | undefined
 }
@@ -38,6 +38,7 @@ export function createChanges({ clock, after, onClose }: ChangesDeps): Changes {
       let waiting: readonly Subject[] = []
       let toldAt = -Infinity
       function tell(): void {
+        if (waiting.length === 0) return
         const subjects = waiting
         waiting = []
         toldAt = clock.monotonic()
@@ -47,10 +48,11 @@ export function createChanges({ clock, after, onClose }: ChangesDeps): Changes {
         if (waiting.length === 0) after(Math.max(GATHER_MS, toldAt + gapMs() - clock.monotonic()), tell)
         waiting = joinSubjects(waiting, subjects)
       }
-      if (signal.aborted) return
+      if (signal.aborted) return tell
       const follower = { account, add }
       followers.add(follower)
       signal.addEventListener('abort', () => followers.delete(follower), { once: true })
+      return tell
     },
     quietMs(account) {
       const at = changedAt.get(account)

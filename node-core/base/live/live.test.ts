@@ -12,7 +12,7 @@ it('refuses to add a subscription to an event stream when the caller’s account
   const silence = () => createAsyncQueue<never>(1, 'end').read(stop.signal)
   const { handlers } = createLive(
     {
-      changes: { announce() {}, follow() {}, quietMs: () => undefined },
+      changes: { announce() {}, follow: () => () => {}, quietMs: () => undefined },
       random: (length) => new Uint8Array(length),
       scheduler: testScheduler().scheduler,
     },
@@ -22,6 +22,7 @@ it('refuses to add a subscription to an event stream when the caller’s account
         yield { event: 'changed', data: { unread: 0, topics: [] } }
         yield* silence()
       },
+      newest: async () => 0,
       methods: () => ({}),
       callAs: async () => ({}),
     },

@@ -5,7 +5,7 @@ import type { notifications, RefreshTopic } from '../../contract/api/social/noti
 import type { store } from '../../contract/api/store.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { isLibraryContent } from '../../contract/events.ts'
-import { toBase32 } from '../../contract/ids.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handler, type Method } from '../../contract/method.ts'
 import { everything, isEverything, joinSubjects, type Subject } from '../../contract/subjects.ts'
 import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
@@ -17,6 +17,8 @@ type LiveInput = { lastEventId?: string | undefined }
 interface LiveDeps {
   readonly changes: Handler<(typeof store)['events.stream']>
   readonly hints: Handler<(typeof notifications)['notifications.stream']>
+  /** The position of the newest event in the account's log. */
+  newest(account: Did): Promise<number>
   methods(): Readonly<Record<string, Method>>
   /** Calls a method with the rights of `caller`. */
   callAs(caller: LiveCall, name: string, input: object, signal: AbortSignal): Promise<unknown>
@@ -30,9 +32,12 @@ interface Stream {
   readonly subscriptions: Map<string, AbortController>
   /** How many of the subscriptions are to JSON methods. */
   watches: number
+  /** Queues every change so far, and then the marker. */
+  flush(marker: string): Promise<void>
 }
 
 const MAX_QUEUED_EVENTS = 5000
+const MAX_MARKERS = 100
 const MAX_WATCHES = 24
 /** How often a watched JSON method is read. Such state, like a peer's latency, has no event of its own. */
 const WATCH_MS = 1000
@@ -60,6 +65,9 @@ export function createLive(context: ContextWith<'changes' | 'random' | 'schedule
     let isResuming = input.lastEventId !== undefined
     let isQueued = false
     let position: string | undefined
+    /** How far the log has been read, and the markers that wait for a later position. */
+    let reached = 0
+    let markers: { marker: string; position: number }[] = []
     let failure: unknown
     const fail = (error: unknown): void => {
       failure = error
@@ -76,18 +84,32 @@ export function createLive(context: ContextWith<'changes' | 'random' | 'schedule
       subjects = joinSubjects(subjects, changed)
       queueChange()
     }
+    function releaseMarkers(): void {
+      for (const { marker, position } of markers) if (position <= reached) queue.put({ event: 'flushed', data: { marker } })
+      markers = markers.filter(({ position }) => position > reached)
+    }
     async function followLog(): Promise<void> {
-      for await (const event of await deps.changes(input, inner)) {
+      for await (const event of await deps.changes({ lastEventId: input.lastEventId ?? String(reached) }, inner)) {
         position = event.id
         if (isResuming) collectSubjects(everything)
         // A commit that also changes records does not say that it has added library content.
         else if (event.data.types.some(isLibraryContent)) collectSubjects([{ kind: 'library' }])
         isResuming = false
         collect(types, event.data.types.length > 0 ? event.data.types : ['*'])
+        reached = event.data.position
+        releaseMarkers()
       }
     }
     try {
-      context.changes.follow(owner.account, collectSubjects, signal)
+      const tellNow = context.changes.follow(owner.account, collectSubjects, signal)
+      reached = Math.min(await deps.newest(owner.account), Number(input.lastEventId ?? Infinity))
+      const flush = async (marker: string): Promise<void> => {
+        const position = await deps.newest(owner.account)
+        if (markers.length >= MAX_MARKERS) throw new VivimError('too-many-requests', 'Too many markers wait on one stream.')
+        tellNow()
+        markers.push({ marker, position })
+        releaseMarkers()
+      }
       const hints = (await deps.hints({}, inner))[Symbol.asyncIterator]()
       const followHints = async (): Promise<void> => {
         for (let next = await hints.next(); !next.done; next = await hints.next()) collect(topics, next.value.data.topics)
@@ -96,7 +118,7 @@ export function createLive(context: ContextWith<'changes' | 'random' | 'schedule
       // The first hint only confirms that the subscription is active.
       await hints.next()
       void Promise.race([log, followHints().catch(fail)]).then(queue.end)
-      streams.set(id, { owner, signal, queue, subscriptions: new Map(), watches: 0 })
+      streams.set(id, { owner, signal, queue, subscriptions: new Map(), watches: 0, flush })
       signal.addEventListener('abort', () => streams.delete(id), { once: true })
       yield { event: 'ready', data: { stream: id, quietMs: context.changes.quietMs(owner.account) } }
       for await (const event of queue.read(signal)) {
@@ -176,6 +198,10 @@ export function createLive(context: ContextWith<'changes' | 'random' | 'schedule
         }
         queue.put({ event: 'opened', data: { subscription } })
         pump().then(end, end)
+        return {}
+      },
+      async 'live.flush'({ stream, marker }, call) {
+        await streamOf(stream, call).flush(marker)
         return {}
       },
       async 'live.unsubscribe'({ stream, subscription }, call) {

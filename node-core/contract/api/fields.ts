@@ -47,6 +47,13 @@ export const role = z.enum(roles)
 /** Short user-entered text, such as a name or tag. */
 export const label = z.string().trim().min(1).max(200)
 export const title = z.string().trim().min(1).max(1000)
+/** The window gives each call a key if its method's `key` is this schema. */
+export const retryKey = z
+  .string()
+  .min(1)
+  .max(64)
+  .optional()
+  .describe('Makes a retry safe: calls with the same key take effect only once.')
 /** How much of the library is open to an assistant or token. Private conversations never are. */
 export const assistantReads = z
   .enum(['sessions', 'all'])

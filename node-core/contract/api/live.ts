@@ -42,6 +42,7 @@ export const liveEvent = z.discriminatedUnion('event', [
         ),
     }),
   ),
+  event('flushed', z.object({ marker: subscription })),
   event('opened', z.object({ subscription })),
   event('item', z.object({ subscription, item: z.unknown() })),
   event('ended', z.object({ subscription, error: z.object({ code: z.string(), detail: z.string().optional() }).optional() })),
@@ -86,6 +87,15 @@ export const live = defineMethods({
     }),
     output: nothing,
     errors: ['not-found', 'conflict'],
+  },
+  'live.flush': {
+    ...read,
+    http: 'POST /api/v1/live/stream/{stream}/flush',
+    summary: 'Makes the stream report every change so far without delay, and then send “flushed” with this marker.',
+    reads: 'everything',
+    input: z.strictObject({ stream, marker: subscription }),
+    output: nothing,
+    errors: ['conflict'],
   },
   'live.unsubscribe': {
     ...read,

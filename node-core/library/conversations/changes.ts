@@ -2,7 +2,7 @@
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
-import { type Tail, tailLog } from '../../log/tail.ts'
+import { newestPosition, type Tail, tailLog } from '../../log/tail.ts'
 import type { Reader } from '../../ports/storage.ts'
 
 export interface ChangeDeps {
@@ -14,9 +14,7 @@ export interface ChangeDeps {
 export function changeStream({ tailOf, accountOf, reader }: ChangeDeps): Handler<(typeof store)['events.stream']> {
   return async function* stream({ lastEventId }, { account: did, signal }) {
     const { id: account } = accountOf(did)
-    const newest =
-      (await reader.get<{ position: number | null }>('SELECT max(position) AS position FROM event WHERE account = ?', [account]))
-        ?.position ?? 0
+    const newest = await newestPosition(reader, account)
     // A position beyond the end of the log means the store was restored, so anything may have changed.
     const from = lastEventId === undefined ? newest : Number(lastEventId)
     if (from > newest) yield { id: String(newest), event: 'changed' as const, data: { position: newest, types: [] } }

@@ -9,12 +9,21 @@ import css from './dialog.module.css'
 import sheets from './sheet.module.css'
 import { BackCloses, backdrop } from './sheet.tsx'
 
+/** An error can arrive while a dialog is open, so toasts stay readable. */
+const toasts = () => document.querySelectorAll('[data-toasts]')
+
 /** The box and backdrop of every dialog. With a `place`, it has no padding, and its content supplies the title bar. */
 export function ModalFrame(props: Omit<DialogProps, 'children'> & { place?: 'top' | 'side' | 'full'; children: ReactNode }) {
   const { place, className = '', children, ...dialog } = props
   const sheet = place === undefined || place === 'side' ? sheets.sheet : ''
   return (
-    <Dialog data-place={place} className={`${css.dialog} ${sheet} ${className}`} backdrop={backdrop} {...dialog}>
+    <Dialog
+      data-place={place}
+      className={`${css.dialog} ${sheet} ${className}`}
+      backdrop={backdrop}
+      getPersistentElements={toasts}
+      {...dialog}
+    >
       <BackCloses />
       {children}
     </Dialog>

@@ -13,6 +13,8 @@ export interface Toast {
   readonly action?: { readonly act: () => void; readonly words: string }
   /** For a word that only confirms a tap. */
   readonly isBrief?: boolean
+  /** An error stays until dismissed. */
+  readonly isError?: boolean
 }
 
 /** Display time in milliseconds, unless hovered or focused. A toast must never be the only source of information. */
@@ -22,7 +24,8 @@ const Context = createContext<(toast: Toast) => void>(() => {})
 /** Returns a function that shows a toast. */
 export const useToast = (): ((toast: Toast) => void) => useContext(Context)
 
-export function ToastProvider({ children }: { children: ReactNode }) {
+/** `standing` holds toasts that last as long as their cause. */
+export function ToastProvider({ standing, children }: { standing?: ReactNode; children: ReactNode }) {
   const [shown, setShown] = useState<readonly (Toast & { id: number })[]>([])
   const last = useRef(0)
   const show = useCallback((toast: Toast) => {
@@ -34,7 +37,8 @@ export function ToastProvider({ children }: { children: ReactNode }) {
   return (
     <Context value={show}>
       {children}
-      <div className={css.toasts} role="status">
+      <div className={css.toasts} role="status" data-toasts>
+        {standing}
         {shown.map(({ id, ...toast }) => (
           <ToastItem key={id} toast={toast} close={() => close(id)} />
         ))}
@@ -43,20 +47,22 @@ export function ToastProvider({ children }: { children: ReactNode }) {
   )
 }
 
-function ToastItem({ toast: { words, link, action, isBrief }, close }: { toast: Toast; close: () => void }) {
+export function ToastItem({ toast: { words, link, action, isBrief, isError }, close }: { toast: Toast; close: () => void }) {
   const text = useText()
   const [held, setHeld] = useState(false)
   const closing = useRef(close)
   closing.current = close
+  const stays = held || action !== undefined || isError
   useEffect(() => {
-    if (held || action) return
+    if (stays) return
     const timer = setTimeout(() => closing.current(), isBrief ? durationMs.brief : durationMs.usual)
     return () => clearTimeout(timer)
-  }, [held, action, isBrief])
+  }, [stays, isBrief])
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the handlers only pause auto-dismiss
     <div
       className={css.toast}
+      data-error={isError}
       onPointerEnter={() => setHeld(true)}
       onPointerLeave={() => setHeld(false)}
       onFocus={() => setHeld(true)}

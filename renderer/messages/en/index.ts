@@ -16,6 +16,7 @@ import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
 import extension from './extension.json' with { type: 'json' }
 import file from './file.json' with { type: 'json' }
+import forms from './forms.json' with { type: 'json' }
 import friends from './friends.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
 import hosting from './hosting.json' with { type: 'json' }
@@ -37,6 +38,7 @@ import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import readers from './readers.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
+import reasons from './reasons.json' with { type: 'json' }
 import recall from './recall.json' with { type: 'json' }
 import received from './received.json' with { type: 'json' }
 import redaction from './redaction.json' with { type: 'json' }
@@ -73,6 +75,8 @@ export default {
   ...devices,
   ...errors,
   ...places,
+  ...forms,
+  ...reasons,
   ...friends,
   ...file,
   ...extension,

@@ -1,14 +1,18 @@
 import { Plus } from 'lucide-react'
+import { useState } from 'react'
 import { Link, useLocation, useSearch } from 'wouter'
 import { type Circle, circles } from '../../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
-import { Modal } from '../../components/overlays/modal.tsx'
 import { Count } from '../../components/row.tsx'
-import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
+import { PagedList } from '../../components/social/controls.tsx'
 import { Monogram } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
@@ -52,33 +56,37 @@ export default function CirclesScreen() {
         >
           {(circle) => <CircleCard key={circle.id} circle={circle} />}
         </PagedList>
-        {creating && (
-          <Modal title={text('places.circle.new')} close={() => setCreating(false)}>
-            <p className={css.soft}>{text('social.circle.lead')}</p>
-            <Form
-              submit={text('social.circle.create')}
-              action={async (call, field) => {
-                const { id } = await call(circles['circles.create'], {
-                  name: field('name'),
-                  description: field('description'),
-                  history: field('history') === 'yes',
-                })
-                setCreating(false)
-                navigate(`/circles/${id}`)
-              }}
-            >
-              <Field label={text('social.circle.name')} name="name" required maxLength={200} data-autofocus />
-              <Field label={text('social.circle.description')} name="description" maxLength={1000} />
-              <div role="radiogroup" aria-label={text('circles.history')}>
-                <p>{text('circles.history')}</p>
-                <Checkbox type="radio" name="history" value="yes" label={text('circles.history.yes')} />
-                <Checkbox type="radio" name="history" value="no" label={text('circles.history.no')} defaultChecked />
-              </div>
-            </Form>
-          </Modal>
-        )}
+        {creating && <NewCircle close={() => setCreating(false)} />}
       </SocialPage>
     </ErrorSubject>
+  )
+}
+
+function NewCircle({ close }: { close(): void }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const [history, setHistory] = useState<'yes' | 'no'>('no')
+  return (
+    <FormDialog
+      title={text('places.circle.new')}
+      close={close}
+      submit={text('social.circle.create')}
+      method={circles['circles.create']}
+      action={(call, field) =>
+        call(circles['circles.create'], { name: field('name'), description: field('description'), history: history === 'yes' })
+      }
+      done={({ id }) => navigate(`/circles/${id}`)}
+    >
+      <p className={css.soft}>{text('social.circle.lead')}</p>
+      <Field label={text('social.circle.name')} name="name" required data-autofocus />
+      <Field label={text('social.circle.description')} name="description" />
+      <Choice
+        label={text('circles.history')}
+        value={history}
+        change={setHistory}
+        options={(['yes', 'no'] as const).map((value) => ({ value, label: text(`circles.history.${value}`) }))}
+      />
+    </FormDialog>
   )
 }
 

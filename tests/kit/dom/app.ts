@@ -98,17 +98,25 @@ export async function openApp(
 
 function closeApp(): void {
   cleanup()
+  for (const mark of document.querySelectorAll('[data-writing]')) mark.remove()
   Reflect.deleteProperty(window, 'vivim')
   localStorage.clear()
   sessionStorage.clear()
 }
+
+const isWriting = (): boolean => document.querySelector('[data-writing]') !== null
+
+/** Waits until every write has its answer, and the screen shows what it has changed. */
+export const done = (): Promise<void> =>
+  expect.poll(isWriting, { interval: 10, timeout: 30_000, message: 'a write is not done' }).toBe(false)
 
 /** Waits until the screen has a heading and nothing is loading. Use it before asserting that something is absent. */
 export async function loaded(): Promise<void> {
   // An answer can start another request, so two checks in a row must find none.
   let quiet = 0
   const check = (): number => {
-    const busy = pending.requests > 0 || !document.querySelector('h1') || document.body.textContent.includes('Loading …')
+    const busy =
+      pending.requests > 0 || isWriting() || !document.querySelector('h1') || document.body.textContent.includes('Loading …')
     quiet = busy ? 0 : quiet + 1
     return quiet
   }

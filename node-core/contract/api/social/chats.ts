@@ -5,7 +5,7 @@ import { entityPattern } from '../../ids.ts'
 import { defineMethods } from '../../method.ts'
 import { person, who } from '../../social/person.ts'
 import { postContent } from '../../social/post.ts'
-import { blobId, bytes, count, cursor, did, knownVersions, label, limitOf, nothing, pageOf, time } from '../fields.ts'
+import { blobId, bytes, count, cursor, did, knownVersions, label, limitOf, nothing, pageOf, retryKey, time } from '../fields.ts'
 import { deliveryState } from './delivery.ts'
 import { fileCheck } from './share-preview.ts'
 import { shareSource } from './shares.ts'
@@ -287,7 +287,7 @@ export const chats = defineMethods({
       digest: z.string().max(64).optional().describe('From `shares.preview`. Different content is a `conflict`.'),
       replyTo: messageId.optional().describe('The message that this one answers.'),
       written: time.optional().describe('When the message was written, if it had to wait. A future time counts as now.'),
-      key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key sends only once.'),
+      key: retryKey,
     }),
     output: chatMessage,
     errors: ['not-found', 'not-a-member', 'blob-not-found', 'too-large', 'conflict', 'unsupported-media-type'],

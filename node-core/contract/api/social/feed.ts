@@ -4,7 +4,7 @@ import { defineMethods } from '../../method.ts'
 import { actorId, person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
 import { highlight, post, postExtent, postId } from '../../social/post.ts'
-import { conversationId, count, cursor, knownVersions, limitOf, nothing, pageOf, time } from '../fields.ts'
+import { conversationId, count, cursor, knownVersions, limitOf, nothing, pageOf, retryKey, time } from '../fields.ts'
 import { madeKind } from '../library/conversations.ts'
 import { deliveryState } from './delivery.ts'
 
@@ -220,7 +220,7 @@ export const feed = defineMethods({
         ),
       unit: count.optional().describe('The index of the unit to look in first.'),
       written: time.optional().describe('When the reply was written, if it had to wait. A future time counts as now.'),
-      key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key replies only once.'),
+      key: retryKey,
     }),
     output: reply,
     errors: [...write.errors, 'already-there'],

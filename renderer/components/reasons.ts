@@ -1,0 +1,32 @@
+import type { MessageId } from '../messages/shape.ts'
+
+/** The translations of the node's English reasons. `tests/meta/reasons.test.ts` checks that the node still gives each one. */
+export const reasons: Readonly<Record<string, MessageId>> = {
+  'path: must be absolute.': 'reason.path',
+  'paths: must be absolute.': 'reason.path',
+  'folder: must be an absolute path.': 'reason.path',
+  'path: its folder does not exist.': 'reason.no-folder',
+  'The path is not a folder.': 'reason.no-folder',
+  'The folder cannot be read.': 'reason.no-folder',
+  'The backup folder is not there, or cannot be read.': 'reason.no-folder',
+  'path: backups inside the data directory would be lost with it.': 'reason.data-folder',
+  'path: must not overlap the node’s data directory.': 'reason.data-folder',
+  'This person does not accept calls or files from you.': 'reason.no-calls',
+  'Calls and direct transfers are off while the node uses only Tor.': 'reason.tor-calls',
+  'The call has ended.': 'reason.call-ended',
+  'The call is not active.': 'reason.call-ended',
+  'The call was already answered or has ended.': 'reason.call-ended',
+  'That is your own account.': 'reason.yourself',
+  'You cannot follow yourself.': 'reason.yourself',
+  'You cannot call yourself.': 'reason.yourself',
+  'The expiry time is in the past.': 'reason.past',
+  'expires: must be in the future.': 'reason.past',
+  'The share would expire before it starts.': 'reason.ends-early',
+  'The quotation is not in the post. Quote from one paragraph, code block or diff.': 'reason.quotation',
+  'Accept the request first.': 'reason.accept-first',
+  'Accept the request to open its files.': 'reason.accept-first',
+  'The share was revoked.': 'reason.revoked',
+  'Only VIVIM accounts can receive encrypted messages.': 'reason.no-account',
+  'That person has no VIVIM account. They can receive public posts and links.': 'reason.no-account',
+  'Several of your contacts have that name.': 'reason.same-name',
+}

@@ -1,0 +1,100 @@
+/** What the writes of one window share: the client, their order, their keys, and the wait until the screen shows a change. */
+import { type QueryClient, replaceEqualDeep } from '@tanstack/react-query'
+import { createContext } from 'react'
+import { retryKey } from '../../node-core/contract/api/fields.ts'
+import { isVivimError, VivimError } from '../../node-core/contract/errors.ts'
+import type { Method } from '../../node-core/contract/method.ts'
+import { everything } from '../../node-core/contract/subjects.ts'
+import type { Live } from '../app/live.ts'
+import type { Call, Client } from '../client.ts'
+import { reloaderOf } from './changes.ts'
+
+export interface Writes {
+  readonly client: Pick<Client, 'call'>
+  isAway(): boolean
+  readonly lastInQueue: Map<unknown, Promise<unknown>>
+  /** Call it before a write. Call its result after the answer: it resolves once the screen shows what the write has changed. */
+  begin(): (outcome: 'answered' | 'failed') => Promise<void>
+}
+
+export function createWrites(client: Client, queries: QueryClient, live: Live, isAway: () => boolean): Writes {
+  const reloader = reloaderOf(queries)
+  return {
+    client,
+    isAway,
+    lastInQueue: new Map(),
+    begin() {
+      const before = reloader.notices
+      return async (outcome) => {
+        const isFlushed = !isAway() && (await live.flush())
+        // Reading from a node that is off would only replace the screen with errors.
+        if (outcome === 'failed' && !isFlushed) return
+        // State that has no subject gets no notice. Its queries show `account`, or declare nothing.
+        const isKnown = outcome === 'failed' || (isFlushed && reloader.notices > before)
+        await reloader.reload(isKnown ? [{ kind: 'account' }] : everything)
+      }
+    },
+  }
+}
+
+/** Before the sign-in there is no node to call, and nothing to reload. */
+export const WritesContext = createContext<Writes>({
+  client: { call: () => Promise.reject(new VivimError('unauthenticated')) },
+  isAway: () => false,
+  lastInQueue: new Map(),
+  begin: () => async () => {},
+})
+
+export const isSame = (first: unknown, second: unknown): boolean => replaceEqualDeep(first, second) === first
+
+export const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-')
+
+export interface KeyedCall {
+  readonly method: Method
+  readonly input: object
+  readonly key: string
+}
+
+/**
+ * A `call` that adds a key where the method takes one. A call that equals one of the failed attempt gets that call's key.
+ * `made` receives the calls of this attempt.
+ */
+export const withKeys = (call: Call, failed: readonly KeyedCall[], made: KeyedCall[]): Call =>
+  (async (method: Method, input: Record<string, unknown>, signal?: AbortSignal) => {
+    if (method.input.shape['key'] !== retryKey || input['key']) return await call(method, input, signal)
+    const earlier = failed.find((one) => one.method === method && isSame(one.input, input) && !made.includes(one))
+    const keyed = earlier ?? { method, input, key: newKey() }
+    made.push(keyed)
+    try {
+      return await call(method, { ...input, key: keyed.key }, signal)
+    } catch (error) {
+      // The user is told that the key's result was deleted, so another press is a new action.
+      if (isVivimError(error, 'already-there')) made.splice(made.indexOf(keyed), 1)
+      throw error
+    }
+  }) as Call
+
+/** A `call` whose refusal of malformed input has the schema's findings as its cause, so that they can be translated. */
+export const withFindings =
+  (call: Call): Call =>
+  (method, input, signal) =>
+    call(method, input, signal).catch((error: unknown) => {
+      const cause = isVivimError(error, 'bad-request') && method.input.safeParse(input).error
+      throw cause ? new VivimError('bad-request', undefined, { cause }) : error
+    })
+
+/** Starts `work` once the earlier work of this queue has ended. With none, it starts within the press, as the clipboard requires. */
+export function inTurn<Result>({ lastInQueue }: Writes, queue: unknown, work: () => Promise<Result>): Promise<Result> {
+  const result = lastInQueue.get(queue)?.then(work) ?? work()
+  const ended: Promise<unknown> = result.catch(() => {}).then(() => lastInQueue.get(queue) === ended && lastInQueue.delete(queue))
+  lastInQueue.set(queue, ended)
+  return result
+}
+
+/** Marks the page with `data-writing` until the result is called. Tests wait for that. */
+export function markWriting(): () => void {
+  const mark = document.createElement('meta')
+  mark.setAttribute('data-writing', '')
+  document.head.append(mark)
+  return () => mark.remove()
+}
