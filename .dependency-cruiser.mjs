@@ -32,7 +32,7 @@ const ownerScopeUsers = [
   'library/conversations/(snippets|reading/search-results)',
   'library/projects/locate',
   'library/search/meaning/openings',
-  'social/(feed/save|feed/views|projects/links|sharing/other-branch|sharing/unapplied|sharing/updates/following)',
+  'social/(feed/save|feed/views|projects/links|sharing/other-branch|sharing/saved-copies|sharing/unapplied|sharing/updates/following)',
 ]
 
 /** @param {string[]} folders */

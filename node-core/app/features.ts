@@ -101,12 +101,13 @@ export const features = socialFeatures
     },
   })
   .add('sources', {
-    async create(context, { library: { library, projects, handlers }, capture: { traceLinkCopies }, dispatch }) {
+    async create(context, { library: { library, projects, handlers }, capture: { traceLinkCopies }, sharing, dispatch }) {
       const { createSources } = await import('../social/sources/sources.ts')
       return createSources(context, {
         library,
         groupsOf: projects.index.groups,
         traceLinkCopies,
+        sharing,
         ownerCall: (account) => internalApi(dispatch(), account),
         earlier: handlers,
       })

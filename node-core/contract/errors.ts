@@ -19,6 +19,7 @@ export const catalogue = {
   'conflict': entry(409, 'It has changed since you read it.', true),
   'lifts-private': entry(409, 'This would lift Private. Confirm it in the app or in a terminal.'),
   'private-conversation': entry(403, 'The conversation is private.'),
+  'saved-copy': entry(403, 'Text from someone else’s private post can be sent only to its author, or to its circle.'),
   'already-there': entry(409, 'It already exists. Nothing was changed.'),
   'too-large': entry(413, 'The size limit was exceeded.'),
   'unsupported-media-type': entry(415, 'Unsupported media type.'),

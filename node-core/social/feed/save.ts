@@ -12,7 +12,7 @@ import { escapeMarkdown, messagesOf } from '../../contract/social/post-messages.
 import { conversationEvent } from '../../library/conversations/index.ts'
 import { recordOriginals } from '../../library/projects/index.ts'
 import { unreachable } from '../people/index.ts'
-import { conversationsIn, shares } from '../sharing/index.ts'
+import { conversationsIn, noteSavedCopy, shares } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 
 export const savedPosts = defineCollection({
@@ -74,12 +74,21 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
     messages: messages.map((message) =>
       message.role === 'user' && post.author !== account ? { ...message, author: author.name } : message,
     ),
-    extra: { savedFrom: { post: post.id, author: author.id, handle: author.handle, audience: post.audience } },
+    extra: {
+      savedFrom: {
+        post: post.id,
+        author: author.id,
+        handle: author.handle,
+        audience: post.audience,
+        ...(post.circle && { circle: post.circle }),
+      },
+    },
   }
   const { id, change } = await conversationEvent(account, deps.context.random(16), conversation, store)
   // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
   await deps.context.records(account).update((batch) => {
     batch.put(savedPosts, post.id, id)
+    noteSavedCopy(batch, account, id, post)
     return traceSavedPost(batch, post.id, id)
   })
   await writer.append(deps.context.accountOf(account).id, [change])

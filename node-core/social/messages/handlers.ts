@@ -2,11 +2,12 @@
 
 import { requireNamesRead } from '../../contract/api/models.ts'
 import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
+import type { SharePreview } from '../../contract/api/social/share-preview.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
 import { takesPrivate } from '../../contract/social/actor-kind.ts'
-import type { PostContent } from '../../contract/social/post.ts'
+import { requireSavedAudience } from '../../contract/social/saved-copy.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { changeHandlers } from './change-handlers.ts'
@@ -101,7 +102,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     turn.chat = await announceLeaving(turn, history, turn.chat, clock.now())
   }
 
-  async function sharedContent({ share, digest }: Input<Send>, call: Call<Send>): Promise<PostContent | undefined> {
+  async function previewOf({ share, digest }: Input<Send>, call: Call<Send>): Promise<SharePreview | undefined> {
     if (!share) return undefined
     const preview = await deps.preview({ ...share, attachments: false }, call)
     if (preview instanceof Encoded) throw new TypeError('expected a plain preview')
@@ -110,7 +111,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       throw new VivimError('conflict', 'The content has changed since the preview.')
     if (Buffer.byteLength(JSON.stringify(preview.content)) > chatLimits.sharedBytes)
       throw new VivimError('too-large', 'A message can include 128 KiB from the library. Select less, or share it instead.')
-    return preview.content
+    return preview
   }
 
   async function attachments(account: Did, given: Input<Send>['files']): Promise<StoredMessage['files']> {
@@ -222,7 +223,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       const { account } = call
       const { chat: id, text, key = toBase32(random(16)) } = input
       if (!text.trim() && input.files.length === 0 && !input.share) throw new VivimError('bad-request', 'The message is empty.')
-      const shared = await sharedContent(input, call)
+      const { content: shared, saved = [] } = (await previewOf(input, call)) ?? {}
       const content = {
         key,
         text: text.toWellFormed(),
@@ -235,6 +236,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         const { chat } = turn
         if (!isLive(chat)) throw new VivimError('not-a-member')
         if (!isGroup(chat)) for (const who of othersIn(chat, account)) await unblocked(account, who)
+        requireSavedAudience(saved, { people: othersIn(chat, account) })
         const fresh = {
           ...content,
           id: messageId(id, account, key),

@@ -7,13 +7,15 @@ import { asOwner } from '../../contract/owner-scope.ts'
 import { MAX_POST_PROJECTS, type ProjectLink } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { AccountRef, Library } from '../../library/conversations/index.ts'
-import type { Group, Groups } from '../../library/projects/index.ts'
+import { copyPairs, type Group, type Groups } from '../../library/projects/index.ts'
 
 export interface ProjectReads {
   library: Library
   groups(account: number): Promise<Groups>
 }
 export interface ProjectLinks {
+  /** The conversations whose text `conversation` copies, also through other copies. They need not be in the library. */
+  originalsOf(account: AccountRef, conversation: string): Promise<string[]>
   /**
    * For a share of `items` with `circles`. Undefined unless all are in one project, and its circle is among these. Call `note` in
    * the batch that stores the share, so that its conversations are not offered again after a revocation.
@@ -45,6 +47,15 @@ export function linkOf({ circle, remotes, upstreams }: Pick<Group, 'circle' | 'r
 }
 
 export const createProjectLinks = ({ library, groups }: ProjectReads): ProjectLinks => ({
+  async originalsOf(account, conversation) {
+    const { input } = await groups(account.id)
+    const pairs = Map.groupBy(copyPairs(input), ({ copy }) => copy)
+    const locals = new Map<string, number>(input.locals)
+    for (const [local, links] of input.links) locals.set(links.conversation, local)
+    const seen = new Set([conversation])
+    for (const id of seen) for (const { original } of pairs.get(locals.get(id) ?? -1) ?? []) seen.add(original)
+    return [...seen].slice(1)
+  },
   async forShare(account, items, circles) {
     if (items.length === 0 || circles.length === 0) return undefined
     const conversations = new Set(items.map((item) => item.slice(0, 26) as ConversationId))

@@ -25,6 +25,7 @@ import { changesContent, fingerprintOf, prepare, prepareEdit, wholeOf } from './
 import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
+import { requireSavedAudiences } from './saved-copies.ts'
 import { asRevoked, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
 
@@ -212,6 +213,7 @@ export async function saveShare(
     const { content } = await wholeOf(open, account, id, snapshot)
     Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
+  await requireSavedAudiences(deps, call, share, old, hasInvite)
   await removeWiderQuotes(deps, open, account, old, policy)
   function store(batch: RecordBatch): void {
     for (const query of queries) batch.execute(query)

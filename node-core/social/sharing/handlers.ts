@@ -27,6 +27,7 @@ import { previewOf, privateQuoteOf, wholeOf } from './prepare.ts'
 import type { Publish } from './publisher.ts'
 import { unitedSource } from './restrictions.ts'
 import { decide, mapActions } from './rules.ts'
+import { savedTextsIn } from './saved-copies.ts'
 import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
 import { answerOwnName, hidesPersonal, nameAnswersOf, setHidesPersonal, setWords, wordsOf } from './words.ts'
@@ -124,6 +125,7 @@ export function shareHandlers(
       const { content, digest, files, omitted, parts, steps, source, ...found } = await previewOf(deps, open, call, given, old)
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
+      const saved = await savedTextsIn(deps, call, source)
       const notUnderstood = await notUnderstoodIn(deps.library, call, source)
       const { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked } = found
       const finds = { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked }
@@ -145,6 +147,7 @@ export function shareHandlers(
         parts,
         steps,
         privateQuote,
+        ...(saved.length > 0 && { saved }),
         stakeholders,
         notUnderstood,
       }

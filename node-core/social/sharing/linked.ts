@@ -2,12 +2,14 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { requireSavedAudience } from '../../contract/social/saved-copy.ts'
 import { ignoringViews, loadAccess, requireApplied } from './access.ts'
 import { requireShareable } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
 import { awaitsCheck } from './restored-links.ts'
 import { decide } from './rules.ts'
+import { savedTextsIn } from './saved-copies.ts'
 import type { LinkedShare } from './types.ts'
 
 export async function linkedShareOf(
@@ -29,7 +31,10 @@ export async function linkedShareOf(
     awaitsCheck: () => awaitsCheck(deps, account, access.share),
     edition: snapshot?.time ?? Infinity,
     linkKey,
-    requireShareable: (call) => requireShareable(deps.library, call, snapshot?.source.items),
+    async requireShareable(call) {
+      await requireShareable(deps.library, call, snapshot?.source.items)
+      requireSavedAudience(await savedTextsIn(deps, call, snapshot?.source ?? {}), { link: true })
+    },
     async contents() {
       if (!snapshot) throw new VivimError('not-found')
       requireApplied(access.share)

@@ -38,6 +38,7 @@ import { restoredLinkHandlers } from './restored-links.ts'
 import { createTakeBack } from './returned.ts'
 import { createReturnedFiles } from './returned-files.ts'
 import { decide } from './rules.ts'
+import { keepSavedAudiences } from './saved-copies.ts'
 import { answerRequests, linkRoutes } from './serve.ts'
 import { signSharesAgain } from './sign-again.ts'
 import { consentRequests, progresses, shares } from './store.ts'
@@ -136,6 +137,7 @@ export function createSharing(
     }),
     routes: linkRoutes(deps),
     linkedShare: (...input) => linkedShareOf(deps, openPackage, ...input),
+    keepSavedAudiences: (call, id) => keepSavedAudiences(deps, call, id),
     hasViewLimit: async (account, id) => Boolean((await context.records(account).get(shares, id))?.policy.maxViews),
     phoneShare: async (account, id) => (await import('./file/phone-page.ts')).phoneShareOf(deps, openPackage, account, id),
     async authorize(account, id, actor, action) {

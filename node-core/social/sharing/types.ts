@@ -2,7 +2,7 @@
 
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import type { Card } from '../../contract/social/card.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
@@ -56,7 +56,7 @@ export interface LinkedShare {
   readonly linkKey: string
   /** Whether its link on the node's own address is closed after a restore. */
   awaitsCheck(): Promise<boolean>
-  /** Error: `private-conversation` if its conversation has become private, so that it may reach nobody new. */
+  /** Errors: `private-conversation` and `saved-copy`, if it may reach nobody new. */
   requireShareable(call: AccountCall): Promise<unknown>
   /** Error: `not-found` once revoked. */
   contents(): Promise<SharePackage>
@@ -100,6 +100,8 @@ export interface Sharing extends PostEvents {
   /** Whether an own share is public or has a link, and is neither a draft nor revoked. */
   isOnWeb(account: Did, id: string): Promise<boolean>
   removeFromWeb(account: Did, id: string): Promise<void>
+  /** Call before a conversation is deleted, so that its copies stay within the audience of the post that it was saved from. */
+  keepSavedAudiences(call: AccountCall, conversation: ConversationId): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */

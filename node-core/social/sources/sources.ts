@@ -11,8 +11,9 @@ import type { Handlers } from '../../contract/method.ts'
 import type { OwnerCall } from '../../library/capture/index.ts'
 import { type Library, type ScopedAccount, type ScopedCall, scoped } from '../../library/conversations/index.ts'
 import { copyPairs, type Groups, recordOriginals } from '../../library/projects/index.ts'
+import { savedCopies } from '../feed/index.ts'
 import { messageRecords } from '../messages/index.ts'
-import { shares, titleOf } from '../sharing/index.ts'
+import { type Sharing, shares, titleOf } from '../sharing/index.ts'
 import { createTracing } from './trace.ts'
 
 type Delete = Pick<Api, 'conversations.delete'>
@@ -21,6 +22,7 @@ interface SourcesDeps {
   groupsOf(account: number): Promise<Groups>
   ownerCall(account: Did): OwnerCall
   traceLinkCopies(account: Did): Promise<void>
+  sharing: Pick<Sharing, 'keepSavedAudiences'>
   earlier: Handlers<Delete>
 }
 
@@ -81,6 +83,10 @@ export function createSources(
               for (const snippet of saved) await recordOriginals(batch, snippet, [input.conversation])
             }),
           )
+        const copies = await savedCopies(records(call.account))
+        const isCopy = Boolean(head.registers.origins?.[0]?.originals?.length)
+        if (copies.some(({ conversation }) => isCopy || conversation === input.conversation))
+          await deps.sharing.keepSavedAudiences(call, input.conversation)
         return await earlier['conversations.delete'](input, call)
       },
     },

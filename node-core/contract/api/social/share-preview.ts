@@ -1,9 +1,11 @@
 /** A share's preview: its content, finds and redactions. */
+
 import { z } from 'zod'
 import { notUnderstood } from '../../library/not-understood.ts'
 import { person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
 import { highlight, type PostUnit, postContent, postUnit } from '../../social/post.ts'
+import { savedText } from '../../social/saved-copy.ts'
 import { count, messageId, unitId } from '../fields.ts'
 import { modelProgress } from '../models.ts'
 
@@ -129,6 +131,10 @@ export const sharePreview = z
       .optional()
       .describe('True if an edit with this `digest` gives a share from before 0.8.0 its sources and formatted documents.'),
     privateQuote: privateQuote.optional(),
+    saved: z
+      .array(savedText)
+      .optional()
+      .describe('Text from other people’s private posts. Any audience but its author and its circle fails with `saved-copy`.'),
     notUnderstood: z
       .array(notUnderstood.extend({ program: z.string() }))
       .optional()

@@ -9,6 +9,7 @@ import type { Output } from '../../../contract/method.ts'
 import { decoded } from '../../../contract/method.ts'
 import { chosenRange } from '../../../contract/social/highlight.ts'
 import type { PostContent } from '../../../contract/social/post.ts'
+import { requireSavedAudience } from '../../../contract/social/saved-copy.ts'
 import { MAX_FILE_BYTES } from '../../../contract/social/share-file.ts'
 import type { FileSigner } from '../../../library/share-file/index.ts'
 import { createCredentials } from '../../../network/delivery/index.ts'
@@ -17,6 +18,7 @@ import { chooseHighlight } from '../content/highlight.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
 import { prepare } from '../prepare.ts'
+import { savedTextsIn } from '../saved-copies.ts'
 import { encryptShareFile } from './encrypted.ts'
 import { writeShareFile } from './plain.ts'
 
@@ -38,6 +40,7 @@ export async function exportShare(
   const prepared = await prepare(deps, call, { ...source, anonymous })
   const { content, bodies, digest: actual, nameModel } = prepared
   requireNamesRead({ nameModel })
+  requireSavedAudience(await savedTextsIn(deps, call, prepared.source), { link: true })
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
   // A preview that did not ask for `anonymous` still counts: the file lacks only the user's own name.
   if (digest && digest !== actual && digest !== (await prepare(deps, call, source)).digest)
