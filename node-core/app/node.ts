@@ -49,6 +49,7 @@ import { type Accounts, createAccounts } from './storage/accounts.ts'
 import { stagingDirectory } from './storage/files.ts'
 import { keychainEntries } from './storage/keychain-entries.ts'
 import { openStore, type StoreOptions } from './storage/store.ts'
+import { withTokenPermissions } from './token-permissions.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchModel'> {
@@ -153,7 +154,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
   const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf, page }
   const { services, ...created } = await features.create(context, core)
   later.resolve(services)
-  const all = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })
+  const all = withProtectiveMethods(api, withTokenPermissions({ ...library.handlers, ...created.handlers }))
   const handlers = withDamageChecks(api, all, store, services.library.damage)
   const { devices, delivery, hosting, tokens } = services
   const { sessions } = devices

@@ -1,4 +1,5 @@
 import type { Did } from '../contract/ids.ts'
+import type { Rights } from '../contract/method.ts'
 import type { Scope } from '../contract/scope.ts'
 
 export interface ArchiveEntry {
@@ -13,4 +14,8 @@ export interface ArchiveEntry {
 }
 
 /** Yields a feature's files for an export. */
-export type Exporter = (call: { account: Did; scope: Scope }, now: number, signal: AbortSignal) => AsyncIterable<ArchiveEntry>
+export type Exporter = (
+  call: { account: Did; scope: Scope } & Rights,
+  now: number,
+  signal: AbortSignal,
+) => AsyncIterable<ArchiveEntry>

@@ -19,6 +19,14 @@ export type Capability = (typeof capabilities)[number]
 export type SessionId = string & { readonly session: unique symbol }
 /** The prefix of the session id under which an API token calls. */
 export const API_TOKEN_SESSION = 'token:'
+/** What an API token needs besides its capabilities. Every other caller has all of these. */
+export type Permission = 'messages' | 'secret-links'
+
+export type Rights = Pick<CallBase, 'session' | 'permissions'>
+
+/** Whether the caller is an API token without this permission. */
+export const lacks = ({ session, permissions }: Rights, permission: Permission): boolean =>
+  session?.startsWith(API_TOKEN_SESSION) === true && !permissions?.includes(permission)
 
 /**
  * Access level, required on every method. `open`: anyone. `session`: a session with the method's capability, or the local
@@ -53,6 +61,8 @@ export interface Method {
   readonly callers: Callers
   /** The capability that a session needs. If absent, any session may call the method on itself. */
   readonly capability?: Capability
+  /** An API token needs this too. */
+  readonly permission?: Permission
   /** Required if a token has the rights to call it. Without it, tokens and assistants are refused. */
   readonly reads?: Reads
   /** The subjects that its result shows. The app reloads a result when one of them changes, and without `shows` after every change. */
@@ -137,6 +147,8 @@ interface CallBase {
   /** The session's request came straight from this machine, through no proxy or tunnel. */
   readonly direct?: boolean
   readonly capabilities: readonly Capability[]
+  /** Of an API token. Ask with {@link lacks}. */
+  readonly permissions?: readonly Permission[] | undefined
   /** Aborted when the caller goes away, its session ends, or the node stops. */
   readonly signal: AbortSignal
 }

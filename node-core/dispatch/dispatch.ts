@@ -14,7 +14,9 @@ import {
   capabilities as everyCapability,
   type FilesBody,
   type Handlers,
+  lacks,
   type Method,
+  type Permission,
   type SessionId,
   type UploadBody,
 } from '../contract/method.ts'
@@ -33,6 +35,8 @@ export type Caller =
       /** The request came straight from this machine, through no proxy or tunnel. */
       readonly direct?: boolean
       readonly capabilities: readonly Capability[]
+      /** Of an API token. */
+      readonly permissions?: readonly Permission[] | undefined
     }
   /** `account` is absent only on a node that hosts none. `limits` are set for work on an assistant's behalf. */
   | { readonly kind: 'local'; readonly account?: Did; readonly limits?: Limits }
@@ -76,6 +80,8 @@ function authorizeSession(method: Method, caller: Extract<Caller, { kind: 'sessi
   }
   if (method.capability && !caller.capabilities.includes(method.capability))
     throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
+  if (method.permission && lacks(caller, method.permission))
+    throw new VivimError('forbidden', `This needs the “${method.permission}” scope.`)
 }
 
 /** Validates input. Errors name the fields but never echo their values. */
@@ -156,6 +162,7 @@ class HandlerCall {
   readonly device: Did | undefined
   readonly direct: boolean
   readonly capabilities: readonly Capability[]
+  readonly permissions: readonly Permission[] | undefined
   readonly scope: Scope
   readonly body: RequestContext['body']
   readonly #context: RequestContext
@@ -167,6 +174,7 @@ class HandlerCall {
     this.device = caller.kind === 'session' ? caller.device : undefined
     this.direct = caller.kind === 'session' && caller.direct === true
     this.capabilities = caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : []
+    this.permissions = caller.kind === 'session' ? caller.permissions : undefined
     this.scope = scope
     this.body = context.body
     this.#context = context

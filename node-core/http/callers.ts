@@ -2,7 +2,7 @@
 import type { FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
-import type { Capability, SessionId } from '../contract/method.ts'
+import type { Capability, Permission, SessionId } from '../contract/method.ts'
 
 /** The session operations that the HTTP server needs. */
 export interface TokenCheck {
@@ -16,6 +16,8 @@ export interface VerifiedSession {
   readonly session: SessionId
   readonly device?: Did
   readonly capabilities: readonly Capability[]
+  /** Of an API token. */
+  readonly permissions?: readonly Permission[]
   readonly ended: AbortSignal
 }
 
@@ -70,9 +72,9 @@ export function identify(
 
 function setSessionCaller(
   request: FastifyRequest,
-  { account, session, device, capabilities, ended }: VerifiedSession,
+  { account, session, device, capabilities, permissions, ended }: VerifiedSession,
   direct: boolean,
 ): void {
-  request.caller = { kind: 'session', account, session, ...(device ? { device } : {}), capabilities, direct }
+  request.caller = { kind: 'session', account, session, ...(device ? { device } : {}), capabilities, permissions, direct }
   request.sessionEnded = ended
 }

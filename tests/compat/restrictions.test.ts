@@ -32,6 +32,14 @@ describe.for(globSync('*/restrictions', { cwd: import.meta.dirname }))('the stor
     expect(JSON.stringify(content)).not.toMatch(/Marguerite|Larkfield|quince/)
   })
 
+  it('lets a token read the messages and secret links that it read before', async () => {
+    const get = async (path: string) =>
+      await (await fetch(`${ada.url}/api/v1/${path}`, { headers: { authorization: `Bearer ${made.token}` } })).text()
+    expect((await ada.call('tokens.list', {})).items).toMatchObject([{ scopes: ['read', 'messages'], secretLinks: true }])
+    expect(await get('chats/messages')).toContain('The honey is ready')
+    expect(await get(`shares/${made.link.id}`)).toContain(made.link.link.split('#')[1])
+  })
+
   it('keeps a share scheduled', async () => {
     expect((await ada.call('shares.get', { share: made.scheduled })).state).toBe('scheduled')
   })

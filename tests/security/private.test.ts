@@ -53,7 +53,7 @@ const counts = async () => ({
 beforeAll(async () => {
   ;[ada, bo] = await Promise.all([socialNode({ handle: 'ada', home }), socialNode({ handle: 'bo' })])
   circle = await circleOf(ada, 'Team', [bo])
-  token = await tokenOf(ada, ['read', 'write', 'share'])
+  token = await tokenOf(ada, ['read', 'write', 'share', 'messages'])
   const policy = { circles: [circle] }
   ids = await importSessions(ada, home, { 'heron plan': join(home, 'heron') })
   await ada.call('shares.create', { items: [ids['heron plan'] ?? ''], policy })

@@ -1,7 +1,7 @@
 /** The rows of `api_token`: API tokens, and the grants of apps that signed in by OAuth. */
 
 import type { ContextWith } from '../../base/feature.ts'
-import type { ApiToken } from '../../contract/api/tokens.ts'
+import { type ApiToken, isLimited } from '../../contract/api/tokens.ts'
 import type { Did } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 import { hexOf } from '../../util/bytes.ts'
@@ -18,7 +18,8 @@ export interface StoredToken {
   readonly token: ApiToken
   readonly grant?: GrantState | undefined
 }
-type Cell = ApiToken & { grant?: GrantState }
+/** Releases up to 0.9.0 wrote no `version`. */
+type Cell = ApiToken & { grant?: GrantState; version?: 2 }
 interface Row {
   id: string
   did: Did
@@ -28,6 +29,12 @@ interface Row {
 export type TokenStore = ReturnType<typeof createTokenStore>
 
 const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN account a ON a.id = t.account'
+
+/** Up to 0.9.0, `read` included messages and secret links, except through MCP. Such a token keeps both. */
+function withEarlierRights(token: ApiToken): ApiToken {
+  if (!token.scopes.includes('read') || token.connector || isLimited(token)) return token
+  return { ...token, scopes: [...token.scopes, 'messages'], ...(!token.scopes.includes('share') && { secretLinks: true }) }
+}
 
 export function createTokenStore({ reader, writer, accountOf, keysOf }: ContextWith<'storage'>) {
   /**
@@ -42,11 +49,11 @@ export function createTokenStore({ reader, writer, accountOf, keysOf }: ContextW
   }
 
   function open({ id, did, used, sealed }: Row): StoredToken {
-    const { grant, ...token } = openCell<Cell>(keysOf(accountOf(did).id), `api_token/${did}/${id}`, sealed)
-    return { account: did, token: { ...token, lastUsed: used }, grant }
+    const { grant, version, ...token } = openCell<Cell>(keysOf(accountOf(did).id), `api_token/${did}/${id}`, sealed)
+    return { account: did, token: { ...(version ? token : withEarlierRights(token)), lastUsed: used }, grant }
   }
   const seal = ({ account, token, grant }: StoredToken): Uint8Array =>
-    sealCell(keysOf(accountOf(account).id), `api_token/${account}/${token.id}`, { ...token, ...(grant && { grant }) })
+    sealCell(keysOf(accountOf(account).id), `api_token/${account}/${token.id}`, { ...token, version: 2, ...(grant && { grant }) })
   /** Returns whether the row exists. */
   async function change(statement: string, values: (number | Uint8Array)[], account: Did, id: string): Promise<boolean> {
     const sql = `${statement} WHERE account = ? AND id = ?`

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { auth } from '../../contract/api/auth.ts'
 import type { extensionPairing } from '../../contract/api/library/capture.ts'
-import type { Access, ApiToken, tokens } from '../../contract/api/tokens.ts'
+import { type Access, type ApiToken, isLimited, type tokens } from '../../contract/api/tokens.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -39,6 +39,15 @@ interface TokensDeps {
 export const TOKEN_PREFIX = 'vivim_'
 const MAX_TOKENS = 100
 const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
+
+/** The capability that a token's creator needs for each scope. */
+const capabilityFor: Record<Access['scopes'][number], Capability> = {
+  read: 'read',
+  write: 'write',
+  share: 'share',
+  messages: 'read',
+  add: 'write',
+}
 
 export function createTokens(
   context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'storage'>,
@@ -98,7 +107,7 @@ export function createTokens(
     access: Access & Pick<ApiToken, 'expires'>,
     digest: Uint8Array,
   ): Promise<ApiToken> {
-    if (access.scopes.some((scope) => !capabilities.includes(scope === 'add' ? 'write' : scope)))
+    if (access.scopes.some((scope) => !capabilities.includes(capabilityFor[scope])))
       throw new VivimError('forbidden', 'A token cannot grant more than you have.')
     const token: ApiToken = { ...access, id: toBase32(random(16)), created: clock.now(), lastUsed: null }
     await insert({ account, token }, digest)
@@ -145,9 +154,10 @@ export function createTokens(
       },
       async 'tokens.create'(input, { account: did, capabilities }) {
         const addOnly = input.scopes.includes('add')
-        const limits = input.tags.length + input.projects.length + (input.circles?.length ?? 0)
-        if (addOnly && (input.scopes.length + limits > 1 || input.reads === 'sessions'))
+        if (addOnly && (input.scopes.length > 1 || isLimited(input)))
           throw new VivimError('bad-request', 'The “add” scope cannot be combined with other scopes or limits.')
+        if (input.scopes.includes('messages') && isLimited(input))
+          throw new VivimError('bad-request', 'A token with limits works only with MCP, which reads no messages.')
         if (input.expires !== null && input.expires <= clock.now())
           throw new VivimError('bad-request', 'expires: must be in the future.')
         const scopes = addOnly ? input.scopes : [...new Set(['read' as const, ...input.scopes])]

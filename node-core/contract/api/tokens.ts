@@ -8,6 +8,7 @@ import { assistantReads, cursor, did, label, limitOf, nothing, pageOf, time, wor
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
+export const allTokenScopes = [...tokenScopes, 'messages', 'add'] as const
 export const assistantToolNames = [
   'search',
   'read_conversation',
@@ -24,11 +25,11 @@ const tokenId = z.string().regex(entityPattern)
 const access = z.object({
   name: label,
   scopes: z
-    .array(z.enum([...tokenScopes, 'add']))
+    .array(z.enum(allTokenScopes))
     .min(1)
-    .max(3)
+    .max(4)
     .default(['read'])
-    .describe('`add` stands alone, and allows only saving captured conversations.'),
+    .describe('`messages` opens the chats with friends. `add` stands alone, and allows only saving captured conversations.'),
   reads: assistantReads.optional().describe('Absent: all. `sessions` restricts the token to MCP.'),
   tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
   projects: z
@@ -45,6 +46,10 @@ const access = z.object({
 })
 export type Access = z.output<typeof access>
 
+/** Whether the token has a limit, and so works only with MCP. */
+export const isLimited = ({ reads, tags, projects, circles }: Pick<Access, 'reads' | 'tags' | 'projects' | 'circles'>): boolean =>
+  reads === 'sessions' || tags.length + projects.length + (circles?.length ?? 0) > 0
+
 const connector = z
   .object({
     client: z.string().describe('Its OAuth client id.'),
@@ -54,9 +59,22 @@ const connector = z
   .describe('Present for an app that signed in by OAuth.')
 
 export const apiToken = access
-  .extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable(), connector: connector.optional() })
+  .extend({
+    id: tokenId,
+    created: time,
+    expires: time.nullable(),
+    lastUsed: time.nullable(),
+    connector: connector.optional(),
+    secretLinks: z
+      .literal(true)
+      .optional()
+      .describe('It reads the secret links of shares without the `share` scope, because it was created before 0.10.0.'),
+  })
   .meta({ id: 'ApiToken' })
 export type ApiToken = z.output<typeof apiToken>
+
+export const readsSecretLinks = (token: ApiToken): boolean =>
+  token.secretLinks ?? (token.scopes.includes('share') && !isLimited(token))
 
 const activity = z.object({
   id: z.string(),

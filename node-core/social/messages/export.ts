@@ -1,5 +1,6 @@
 /** The `messages/` folder of an export: each accepted chat as JSON, with its stored files. It holds no keys. */
 import { Readable } from 'node:stream'
+import { lacks, type Rights } from '../../contract/method.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { activityRecords, messageRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -14,7 +15,8 @@ const safeName = (name: string): string =>
     .toWellFormed()
 
 export const messagesExport = ({ context: { records, blobs } }: MessagesDeps, views: Views) =>
-  async function* (call: ScopedCall, time: number, signal: AbortSignal) {
+  async function* (call: ScopedCall & Rights, time: number, signal: AbortSignal) {
+    if (lacks(call, 'messages')) return
     const { account } = call
     const json = (path: string, value: unknown) => ({
       path: `messages/${path}.json`,

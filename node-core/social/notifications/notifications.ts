@@ -5,8 +5,8 @@ import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
+import { type Call, lacks } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
-import type { ScopedCall } from '../../library/conversations/index.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
 import { foreground } from '../../util/foreground.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -26,6 +26,19 @@ const SEEN = 'seen'
 const ELSEWHERE = 'counted elsewhere'
 /** The feed and the list of chats count these themselves. */
 const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
+
+type Caller = Call<(typeof notifications)['notifications.list']>
+/** What a caller may not see notices of. */
+interface Closed {
+  readonly posts: ReadonlySet<string>
+  readonly messages: boolean
+}
+const closedTo = async (call: Caller): Promise<Closed> => ({
+  posts: await closedPosts(call.scope),
+  messages: lacks(call, 'messages'),
+})
+const withoutClosed = (notice: StoredNotice, { posts, messages }: Closed): StoredNotice | undefined =>
+  messages && notice.kind === 'message' ? undefined : withoutPosts(notice, posts)
 
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
@@ -65,21 +78,20 @@ export function createNotifications(
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
   /** A notice follows the post that it is about. */
-  async function counts(account: Did, closed: ReadonlySet<string>): Promise<{ unread: number; elsewhere: number }> {
+  async function counts(account: Did, closed: Closed): Promise<{ unread: number; elsewhere: number }> {
     const after = await readUntil(account)
     const count = await stored.count(account, { after })
     if (count === 0) return { unread: 0, elsewhere: 0 }
-    if (closed.size === 0) {
+    if (closed.posts.size === 0 && !closed.messages) {
       const [seen = 0, elsewhere = 0] = await Promise.all(
         [SEEN, ELSEWHERE].map((group) => stored.count(account, { group, after })),
       )
       return { unread: Math.max(0, count - seen), elsewhere }
     }
-    const open = (await stored.list(account, { limit: count })).items.filter((one) => !one.isSeen && withoutPosts(one, closed))
+    const open = (await stored.list(account, { limit: count })).items.filter((one) => !one.isSeen && withoutClosed(one, closed))
     return { unread: open.length, elsewhere: open.filter(isCountedElsewhere).length }
   }
-  const unread = async ({ account, scope }: ScopedCall): Promise<number> =>
-    (await counts(account, await closedPosts(scope))).unread
+  const unread = async (call: Caller): Promise<number> => (await counts(call.account, await closedTo(call))).unread
   async function unreadSince(account: Did, after: number): Promise<StoredNotice[]> {
     const limit = await stored.count(account, { after: Math.max(after, await readUntil(account)) })
     return limit === 0 ? [] : (await stored.list(account, { limit })).items.filter(({ isSeen }) => !isSeen)
@@ -100,7 +112,7 @@ export function createNotifications(
     if (account) pubsub.publish(`refresh/${account.did}`, null)
   })
 
-  async function* stream(call: ScopedCall, signal: AbortSignal) {
+  async function* stream(call: Caller, signal: AbortSignal) {
     const { account } = call
     const { id } = context.accountOf(account)
     const logEnd = async (): Promise<number> =>
@@ -131,7 +143,7 @@ export function createNotifications(
 
   return {
     ...levels,
-    unreadCount: async (account) => (await counts(account, new Set())).unread,
+    unreadCount: async (account) => (await counts(account, { posts: new Set(), messages: false })).unread,
     unreadSince,
     markSeen: (account, wasSeen) =>
       exclusive(account, async () => {
@@ -178,12 +190,12 @@ export function createNotifications(
     handlers: {
       async 'notifications.list'(paging, call) {
         const { account } = call
-        const closed = await closedPosts(call.scope)
+        const closed = await closedTo(call)
         const isOwner = (await call.scope()).open === undefined
         const { items, next } = await filteredPage(
           paging,
           (page) => stored.list(account, page),
-          (notice) => (isOwner || notice.guest === undefined ? withoutPosts(notice, closed) : undefined),
+          (notice) => (isOwner || notice.guest === undefined ? withoutClosed(notice, closed) : undefined),
         )
         const until = await readUntil(account)
         const views = items.map(async (notice) => {

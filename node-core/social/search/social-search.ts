@@ -7,7 +7,7 @@ import type { SearchScope, search } from '../../contract/api/library/search.ts'
 import type { related } from '../../contract/api/social/related.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
-import { Encoded, type Handler, type Input } from '../../contract/method.ts'
+import { Encoded, type Handler, type Input, lacks } from '../../contract/method.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { cachedRemoval } from '../../library/search/index.ts'
 import { splitWorkQuery } from '../../text/tools/work.ts'
@@ -94,6 +94,7 @@ export function createSocialSearch(
 
   const find: Handler<Find> = async (given, call) => {
     const { in: scope = given.circle ? 'posts' : given.chat ? 'messages' : 'library', ...input } = given
+    if (scope === 'messages' && lacks(call, 'messages')) throw new VivimError('forbidden', 'This needs the “messages” scope.')
     if (input.chat && scope !== 'messages') throw new VivimError('bad-request', 'Only messages can be searched by chat.')
     if ((input.circle && scope !== 'posts') || (input.reusable && !input.circle))
       throw new VivimError('bad-request', 'Only posts can be searched by circle, and `reusable` needs a circle.')
@@ -104,10 +105,9 @@ export function createSocialSearch(
     const asked = { ...input, nearest: input.nearest && scope !== 'all' }
     const hasWords = scope !== 'posts' && splitWorkQuery(input.q).conditions.length === 0
     const hasPosts = scope !== 'messages' && scope !== 'people'
+    const kinds = kindsOf[scope].filter((kind) => kind !== 'chat' || !lacks(call, 'messages'))
     const [byWords, inPosts] = await Promise.all([
-      hasWords
-        ? findByWords(words, call.account, kindsOf[scope], { ...asked, closed: await closedIn(call) }, start.social)
-        : noHits,
+      hasWords ? findByWords(words, call.account, kinds, { ...asked, closed: await closedIn(call) }, start.social) : noHits,
       hasPosts ? posts.index.repairing(call.account, () => findPosts(posts, call, asked, start.posts)) : noHits,
     ])
     const exactTotal = (byWords.nearest ? 0 : byWords.total) + (inPosts.nearest ? 0 : inPosts.total)

@@ -1,5 +1,7 @@
 /** Calls any method of the contract as an API token, with inputs that are made from its schema. */
 import type { z } from 'zod'
+import { sessionOf } from '../../../node-core/app/bearer-tokens.ts'
+import type { Access } from '../../../node-core/contract/api/tokens.ts'
 import { toProblem } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { API_TOKEN_SESSION, decoded, type Method } from '../../../node-core/contract/method.ts'
@@ -12,6 +14,13 @@ export const tokenCaller = (account: Did): Caller => ({
   account,
   session: `${API_TOKEN_SESSION}test` as never,
   capabilities: ['read', 'write', 'share'],
+  permissions: ['messages', 'secret-links'],
+})
+
+/** The caller that the HTTP server makes of a new token. */
+export const callerWith = async (node: SocialNode, scopes: Access['scopes']): Promise<Caller> => ({
+  kind: 'session',
+  ...sessionOf(node.did, await node.call('tokens.create', { name: 'test', scopes })),
 })
 
 const accepts = (schema: z.ZodType, value: unknown): boolean => schema.safeParse(value).success
@@ -39,13 +48,18 @@ export const placesFor = ({ shape }: z.ZodObject, id: string): [field: string, v
   })
 
 /** All that the answer holds as text: a download's files, or the events that a stream has ready. */
-export async function answerOf(node: SocialNode, name: string, input: object): Promise<{ code?: string; text: string }> {
+export async function answerOf(
+  node: SocialNode,
+  name: string,
+  input: object,
+  caller = tokenCaller(node.did),
+): Promise<{ code?: string; text: string }> {
   const { kind }: Method = node.node.dispatch.methods[name]
   const ending = new AbortController()
   const { signal } = ending
   try {
     const body = kind === 'files' ? { files: [] } : { bytes: [], size: 0 }
-    const answer = await node.node.dispatch.call(name, input, tokenCaller(node.did), { signal, body })
+    const answer = await node.node.dispatch.call(name, input, caller, { signal, body })
     if (kind === 'events') {
       const events = Array.fromAsync(answer)
       await Promise.race([events, node.call('status.get', {}).then(() => node.node.idle())])

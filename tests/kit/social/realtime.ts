@@ -1,9 +1,9 @@
 /** Helpers for tests of presence, signalling and topics. */
-import type { Capability } from '../../../node-core/contract/method.ts'
+import type { Access } from '../../../node-core/contract/api/tokens.ts'
 import { type LiveOptions, openLive } from '../nodes/live.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
 
-export async function tokenOf(node: SocialNode, scopes: Exclude<Capability, 'admin'>[] = ['read', 'share']): Promise<string> {
+export async function tokenOf(node: SocialNode, scopes: Access['scopes'] = ['read', 'share', 'messages']): Promise<string> {
   return (await node.call('tokens.create', { name: 'test', scopes })).token
 }
 

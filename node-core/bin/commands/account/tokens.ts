@@ -1,6 +1,6 @@
 /** `vivim token`: creates, lists and revokes API tokens. */
 
-import { tokenScopes } from '../../../contract/api/tokens.ts'
+import { allTokenScopes } from '../../../contract/api/tokens.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
@@ -11,8 +11,8 @@ import type { Validator } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const scope: Validator = {
-  what: 'read, write, share or add',
-  accepts: (text) => text === 'add' || text.split(',').every((one) => tokenScopes.some((known) => known === one)),
+  what: 'read, write, share, messages or add',
+  accepts: (text) => text.split(',').every((one) => allTokenScopes.some((known) => known === one)),
 }
 
 export const showSecretsOption = {
@@ -39,7 +39,7 @@ const create = command({
       multiple: true,
       value: 'SCOPE',
       takes: scope,
-      summary: 'read (default), write, share, or add alone',
+      summary: 'read (default), write, share, messages, or add alone',
     },
     expires: {
       type: 'string',
@@ -52,9 +52,7 @@ const create = command({
   examples: [['token create scripts --scope write --expires 90d', 'can read and write for 90 days']],
   async run({ values, words: [name = ''], context: { terminal, signal, connect } }) {
     const asked = values.scope.flatMap((text) => text.split(','))
-    const scopes = ([...tokenScopes, 'add'] as const).filter(
-      (one) => asked.includes(one) || (one === 'read' && !asked.includes('add')),
-    )
+    const scopes = allTokenScopes.filter((one) => asked.includes(one) || (one === 'read' && !asked.includes('add')))
     const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
     await using node = await connect()
     const created = await node.call(
@@ -87,10 +85,10 @@ const list = command({
     const page = await node.call('tokens.list', {}, signal)
     if (terminal.json) terminal.printJson(page)
     else
-      for (const { id, name, scopes, reads, expires, lastUsed } of page.items) {
+      for (const { id, name, scopes, secretLinks, reads, expires, lastUsed } of page.items) {
         const used = lastUsed === null ? 'never used' : `used ${formatDateTime(lastUsed)}`
         terminal.print(
-          `${id}  ${scopes.join()}${reads === 'sessions' ? ' (sessions)' : ''}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
+          `${id}  ${scopes.join()}${secretLinks ? ' (secret links)' : ''}${reads === 'sessions' ? ' (sessions)' : ''}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
         )
       }
     return 0

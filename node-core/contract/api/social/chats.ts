@@ -92,8 +92,10 @@ const chat = z
 export type Chat = z.output<typeof chat>
 
 const safetyNumber = z.object({ number: z.string().describe('60 digits, the same for both people.'), verified: z.boolean() })
-const read = { kind: 'json', callers: 'session', capability: 'read' } as const
-const write = { kind: 'json', callers: 'session', capability: 'share' } as const
+const base = { kind: 'json', callers: 'session' } as const
+const read = { ...base, capability: 'read', permission: 'messages' } as const
+// Most writes answer with a chat or a message.
+const write = { ...read, capability: 'share' } as const
 const one = z.strictObject({ chat: chatId })
 const oneMessage = one.extend({ message: messageId })
 const page = { cursor: cursor.optional(), limit: limitOf(50) }
@@ -368,7 +370,8 @@ export const chats = defineMethods({
     errors: ['not-found'],
   },
   'safety-numbers.get': {
-    ...read,
+    ...base,
+    capability: 'read',
     http: 'GET /api/v1/safety-numbers/{person}',
     summary: 'Returns the number by which you and a person can check each other’s identity.',
     reads: 'nothing',
@@ -377,7 +380,8 @@ export const chats = defineMethods({
     errors: [],
   },
   'safety-numbers.verify': {
-    ...write,
+    ...base,
+    capability: 'share',
     http: 'POST /api/v1/safety-numbers/{person}',
     summary: 'Records whether you have compared the safety number.',
     reads: 'nothing',

@@ -170,7 +170,10 @@ export const share = z
     policy,
     circles: z.array(z.object({ id: circleId, name: z.string() })),
     people: z.array(person).describe('The people named in the policy.'),
-    link: z.string().nullable().describe('The secret link. Relative to this node if it has no public URL.'),
+    link: z
+      .string()
+      .nullable()
+      .describe('The secret link. Relative to this node if it has no public URL. Null for a token without `share`.'),
     url: z.string().nullable().describe('The page of a public share.'),
     reachable: z.boolean().optional().describe('For a link or a public share: whether the node has a working web address.'),
     linkWarning: z.string().optional().describe('Why others cannot open the link or page, in English.'),
