@@ -2,6 +2,7 @@
  * Removes metadata from HEIC, AVIF, TIFF, MP4 and QuickTime files. These formats point to their data by offset, so metadata is
  * overwritten where it is, and the file keeps its size.
  */
+import { rebuildProfile } from './color-profile.ts'
 
 export interface StrippedMedia {
   bytes: Uint8Array
@@ -53,6 +54,12 @@ function createEditor(original: Uint8Array) {
     /** The box at the end of a path of types. */
     find: (parent: Box, ...path: string[]): Box | undefined =>
       path.reduce<Box | undefined>((box, type) => box && boxes(box.body, box.end).find((one) => one.type === type), parent),
+    /** Replaces a color profile with a rebuilt one, or only erases it. Returns whether there is a profile now. */
+    replaceProfile(start: number, length: number): boolean {
+      const rebuilt = rebuildProfile(bytes.subarray(start, start + length))
+      erase(start, length)
+      return rebuilt !== undefined && rebuilt.length <= length && rebuilt.copy(bytes, start) > 0
+    },
     /** Turns a box into padding. */
     free({ start, body, end }: Box): void {
       bytes.write('free', start + 4, 'latin1')
@@ -102,6 +109,15 @@ function stripItems({ bytes, boxes, erase, spend }: Editor, meta: Box): void {
   }
 }
 
+function stripProfiles({ bytes, boxes, find, free, replaceProfile }: Editor, meta: Box): void {
+  const properties = find({ ...meta, body: meta.body + 4 }, 'iprp', 'ipco')
+  for (const box of properties ? boxes(properties.body, properties.end) : []) {
+    const isProfile =
+      box.type === 'colr' && /^(?:prof|rICC)$/.test(bytes.toString('latin1', box.body, Math.min(box.end, box.body + 4)))
+    if (isProfile && !replaceProfile(box.body + 4, box.end - box.body - 4)) free(box)
+  }
+}
+
 /** Erases the samples of a track, such as the positions that an action camera records. */
 function eraseSamples({ bytes, find, erase, spend }: Editor, track: Box): void {
   const [sizes, runs, short, long] = ['stsz', 'stsc', 'stco', 'co64'].map((type) => find(track, 'mdia', 'minf', 'stbl', type))
@@ -125,7 +141,10 @@ function stripBoxes(editor: Editor, isPicture: boolean): boolean {
   const top = boxes(0, bytes.length)
   const keepStructure = (all: Box[]): Box[] => all.filter((box) => structure.has(box.type) || free(box))
   const meta = isPicture ? top.find(({ type }) => type === 'meta') : undefined
-  if (meta) stripItems(editor, meta)
+  if (meta) {
+    stripItems(editor, meta)
+    stripProfiles(editor, meta)
+  }
   const movies = keepStructure(top.filter((box) => box !== meta)).filter(({ type }) => type === 'moov')
   if (!meta && movies.length === 0) throw new RangeError('The file has no index.')
   const isFragmented = top.some(({ type }) => type === 'moof')
@@ -148,15 +167,16 @@ function stripBoxes(editor: Editor, isPicture: boolean): boolean {
 /** The tags that decoding needs: size, layout, compression, colour and orientation. */
 const tiffTags = new Set([
   254, 255, 256, 257, 258, 259, 262, 266, 273, 274, 277, 278, 279, 280, 281, 282, 283, 284, 292, 293, 296, 297, 301, 317, 318,
-  319, 320, 322, 323, 324, 325, 332, 338, 339, 340, 341, 347, 512, 513, 514, 515, 519, 520, 521, 529, 530, 531, 532, 34675,
+  319, 320, 322, 323, 324, 325, 332, 338, 339, 340, 341, 347, 512, 513, 514, 515, 519, 520, 521, 529, 530, 531, 532,
 ])
+const TIFF_PROFILE = 34675
 /** Exif, GPS and interoperability directories. */
 const tiffDirectories = new Set([34665, 34853, 40965])
 /** Sub-images and DNG data, which mark a camera's raw file. Its maker notes are needed to develop it. */
 const rawTags = new Set([330, 50706, 50740])
 const tiffSizes = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8, 4]
 
-function stripTiff({ bytes, erase, spend }: Editor): boolean {
+function stripTiff({ bytes, erase, replaceProfile, spend }: Editor): boolean {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const little = bytes[0] === 0x49
   const [short, long] = [(at: number) => view.getUint16(at, little), (at: number) => view.getUint32(at, little)]
@@ -171,7 +191,8 @@ function stripTiff({ bytes, erase, spend }: Editor): boolean {
     for (let entry = at + 2; entry < end; entry += 12) {
       const [tag, size] = [short(entry), (tiffSizes[short(entry + 2)] ?? 0) * long(entry + 4)]
       if (rawTags.has(tag)) return false
-      if (isImage && tiffTags.has(tag)) kept.push(Buffer.from(bytes.subarray(entry, entry + 12)))
+      const isKept = tag === TIFF_PROFILE ? size > 4 && replaceProfile(long(entry + 8), size) : tiffTags.has(tag)
+      if (isImage && isKept) kept.push(Buffer.from(bytes.subarray(entry, entry + 12)))
       else if (tiffDirectories.has(tag)) waiting.push({ at: long(entry + 8), isImage: false })
       else if (size > 4) erase(long(entry + 8), size)
     }
