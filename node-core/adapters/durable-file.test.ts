@@ -1,6 +1,6 @@
-import { readdir, readFile, stat } from 'node:fs/promises'
+import { open, readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { diskError, makeFolder, replaceFile } from './durable-file.ts'
 
@@ -30,5 +30,30 @@ describe('durable file writes', () => {
       expect(diskError(Object.assign(new Error(code), { code }))).toMatchObject({ code: 'storage-full' })
     const other = Object.assign(new Error('EIO'), { code: 'EIO' })
     expect(diskError(other)).toBe(other)
+  })
+})
+
+describe.skipIf(process.platform === 'win32')('a folder whose flush fails', () => {
+  async function failFlushes(code: string): Promise<void> {
+    await using handle = await open(root)
+    const files = Object.getPrototypeOf(handle)
+    const { sync } = files
+    const flush = vi.spyOn(files, 'sync').mockImplementation(async function (this: typeof handle) {
+      if ((await this.stat()).isDirectory()) throw Object.assign(new Error(code), { code })
+      await sync.call(this)
+    })
+    onTestFinished(() => flush.mockRestore())
+  }
+
+  it.each(['EINVAL', 'ENOTSUP'])('takes a file if its file system answers %s, as network folders do', async (code) => {
+    await failFlushes(code)
+    await makeFolder(join(root, code))
+    await replaceFile(join(root, code, 'f'), Buffer.from('one'))
+    expect(await readFile(join(root, code, 'f'), 'utf8')).toBe('one')
+  })
+
+  it('reports an error of the disk', async () => {
+    await failFlushes('EIO')
+    await expect(replaceFile(join(root, 'f'), Buffer.from('one'))).rejects.toMatchObject({ code: 'EIO' })
   })
 })

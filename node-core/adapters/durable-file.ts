@@ -61,14 +61,17 @@ export async function makeFolder(path: string): Promise<void> {
   for (let made = resolve(path); made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made))
 }
 
-/** Fsyncs a directory. Unsupported on Windows, where journaling makes it unnecessary. */
+/** What network and FUSE file systems answer if they cannot flush a directory. EACCES is a folder that one may only write to. */
+const cannotFlush: unknown[] = ['EINVAL', 'EBADF', 'ENOTSUP', 'ENOSYS', 'EISDIR', 'EACCES', 'EPERM']
+
+/** Fsyncs a directory where its file system can. Windows cannot, and its journaling makes that unnecessary. */
 export async function syncFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return
-  const folder = await open(path, 'r')
   try {
-    await folder.sync()
-  } finally {
-    await folder.close()
+    const folder = await open(path, 'r')
+    await folder.sync().finally(() => folder.close())
+  } catch (error) {
+    if (!cannotFlush.includes(codeOf(error))) throw error
   }
 }
 
