@@ -298,3 +298,19 @@ it('skips a symbolic link in a ZIP archive with a warning, and imports the other
     warnings: [{ ref: 'a.zip!/latest.jsonl', code: 'link-skipped' }],
   })
 })
+
+it('imports what resumes a Cline task in Plan mode as the person’s prompt', async () => {
+  const user = (...texts: string[]) => ({ role: 'user', content: texts.map((text) => ({ type: 'text', text })) })
+  const [task] = await read({
+    'history.json': [
+      user('<task>\nPlan a move\n</task>'),
+      user(
+        '[TASK RESUMPTION] The task was paused.',
+        'New message to respond to with plan_mode_respond tool:\n<user_message>\nLeave the comments\n</user_message>',
+        '\n# task_progress List',
+      ),
+    ],
+  })
+  expect(task?.messages[1]?.role).toBe('user')
+  expect(task?.messages[1]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Leave the comments' }])
+})

@@ -69,7 +69,9 @@ function sortPrompt(message: Message): void {
     // Tags in a file that a tool read are not the person's.
     const isReply =
       start !== undefined &&
-      /^(?:\s*|\[TASK RESUMPTION\][\s\S]*|(?:The user|New instructions)[\s\S]*)$/.test(body.slice(0, start))
+      /^(?:\s*|\[TASK RESUMPTION\][\s\S]*|(?:The user|New instructions|New message to respond to)[\s\S]*)$/.test(
+        body.slice(0, start),
+      )
     const own = isReply ? ownWords.exec(body.slice(start)) : null
     inResult ||= resultHeading.test(text) || notice.test(text)
     if (own) {
