@@ -60,6 +60,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       26: allOutdatedMigration,
       27: [reindexMigration, allOutdatedMigration],
       28: omittedRecordsMigration,
+      29: reindexMigration,
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),

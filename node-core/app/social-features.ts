@@ -5,7 +5,12 @@ import type { Did } from '../contract/ids.ts'
 import { postIndexMigration } from '../library/search/posts/tables.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
 import { reconcileMigration, restoredLinksMigration } from '../social/reconcile/tables.ts'
-import { postRowsMigration, postVectorsMigration, socialSearchMigration } from '../social/search/tables.ts'
+import {
+  postRowsMigration,
+  postVectorsMigration,
+  socialReindexMigration,
+  socialSearchMigration,
+} from '../social/search/tables.ts'
 import { networkFeatures } from './network-features.ts'
 
 export const socialFeatures = networkFeatures
@@ -212,7 +217,12 @@ export const socialFeatures = networkFeatures
   })
   .add('socialSearch', {
     hosted: ['related'],
-    tables: { 18: socialSearchMigration, 24: postVectorsMigration, 26: [postIndexMigration, postRowsMigration] },
+    tables: {
+      18: socialSearchMigration,
+      24: postVectorsMigration,
+      26: [postIndexMigration, postRowsMigration],
+      29: socialReindexMigration,
+    },
     async create(context, { library, librarySearch, workAhead, meaning, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')

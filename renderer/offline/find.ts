@@ -1,8 +1,10 @@
 /** Offline text matching, by the node's query rules. There is no typo tolerance, and ranking uses term frequency. */
+
 import { shortenedQuery } from '../../node-core/text/long-query.ts'
 import { matchesText, occurrencesOf } from '../../node-core/text/search/occurrences.ts'
 import { type Clause, parseQuery, type Query } from '../../node-core/text/search/query.ts'
 import { snippet } from '../../node-core/text/search/snippet.ts'
+import { withoutTerminalCodes } from '../../node-core/text/terminal-codes.ts'
 
 /** [from, to) in UTF-16 code units of the text. */
 export type Mark = [from: number, to: number]
@@ -47,7 +49,10 @@ export function findMatches(text: string, query: Query): Mark[] | undefined {
 /** The passage with the most matches, on one line. */
 export function snippetOf(text: string, query: Query): { text: string; marks: Mark[] } {
   const found = snippet(text, query)
-  const [lead, tail] = [found.start > 0 ? '…' : '', found.start + found.text.length < text.length ? '…' : '']
+  const [lead, tail] = [
+    found.start > 0 ? '…' : '',
+    found.start + found.text.length < withoutTerminalCodes(text).length ? '…' : '',
+  ]
   return {
     text: lead + found.text.replaceAll(/\s/g, ' ') + tail,
     marks: found.marks.map(([from, to]) => [from + lead.length, to + lead.length]),

@@ -31,6 +31,16 @@ async function choose(item: string): Promise<void> {
   await user.click(await within(await screen.findByRole('menu')).findByText(item))
 }
 
+it('links a message’s addresses without the text around them', async () => {
+  await bo.say(
+    chat,
+    '请看https://docs.example/start，然后 (Https://wiki.example/Mercury_(planet)) https://bank.example@b.example',
+  )
+  await openAfter(bo, 'Those')
+  const links = [...screen.getByRole('log').querySelectorAll('a[target]')].map((link) => link.getAttribute('href'))
+  expect(links).toEqual(['https://docs.example/start', 'https://wiki.example/Mercury_(planet)'])
+})
+
 it('edits the message that was just sent when Up is pressed before the chat shows it', async () => {
   let held: Promise<void> | undefined
   await openAfter(ada, 'When?', {

@@ -1,6 +1,8 @@
 /** Renders units as text. Markdown is printed as is; reasoning and tool use collapse to one line each. */
+
 import { describeDoubt } from '../../contract/library/document-doubt.ts'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
+import { withoutTerminalCodes } from '../../text/terminal-codes.ts'
 import type { OutputOf } from '../client/client.ts'
 import { bytes, escapeControls, formatDateTime, oneLine, truncate } from './format.ts'
 import type { Terminal } from './terminal.ts'
@@ -121,7 +123,7 @@ export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
         (!all && taskOf(data)) || (data === undefined ? text : JSON.stringify(data, null, all ? 2 : undefined)),
       )
     case 'tool-result':
-      return folded(error ? 'tool error' : 'tool result', text)
+      return folded(error ? 'tool error' : 'tool result', withoutTerminalCodes(text))
     case 'unknown':
       if (label === 'awaited' && data == null)
         return `${look.dim('[not synced yet, or damaged: “vivim doctor” lists any damage]')}\n`

@@ -1,7 +1,9 @@
 /** Fetches the conversation behind a public share link. It sends no cookies and never tries to pass a bot challenge. */
+
 import { type Capture, type ChatSite, captureLimits, codexSharePath, shareRequest } from '../../contract/capture.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
+import { linksIn } from '../../text/links.ts'
 
 const ID = String.raw`([\w%=-]{6,200})/?$`
 const linkPatterns: readonly (readonly [ChatSite, RegExp])[] = [
@@ -34,7 +36,10 @@ export function linkIn(text: string): string | undefined {
   if (text.length > 500 || text.trimStart().startsWith('<')) return undefined
   // An address bar leaves out the scheme.
   if (!/\s/.test(text.trim()) && parseLink(`https://${text.trim()}`)) return `https://${text.trim()}`
-  const [link, other] = text.match(/https?:\/\/\S+/g) ?? []
+  if (/^https?:\/\/[!-~]+$/i.test(text.trim())) return text.trim()
+  const [link, other] = linksIn(text)
+    .map(({ start, end }) => text.slice(start, end))
+    .filter((address) => /^http/i.test(address))
   return link && !other && (link === text.trim() || parseLink(link)) ? link : undefined
 }
 

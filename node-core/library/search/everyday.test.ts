@@ -20,6 +20,13 @@ it.each([
   ['"city"', ['city'], ['cities']],
   ['wifi', ['the slow old wifi', 'Wi-Fi'], ['wi fi']],
   ['e-mail', ['send an e-mail', 'email'], ['mail']],
+  ['20.11.1', ['prints v20.11.1'], ['v20 11 1', '120.11.1']],
+  ['"node v20.11.1"', ['node 20.11.1'], ['node 20.11.2']],
+  ['v20', ['prints v20.11.1'], ['20']],
+  ['2026', ['عام ٢٠٢٦'], ['٢٠٢٥']],
+  ['۲۰۲۶', ['in 2026'], []],
+  ['"كتاب علي"', ['کتاب علی'], []],
+  ['"اسكندريه"', ['إسكندرية'], []],
   ['قلم', ['القلم'], []],
   ['hot tea OR "oat milk"', ['hot tea', 'hot oat milk'], ['hot milk', 'tea']],
 ])('the query “%s” finds the texts %j in that order, and does not find %j', async (q, hits, others) => {
@@ -60,4 +67,15 @@ it('includes or excludes tagged conversations when a search query has a “tag:�
   expect(await find(store, 'plan -tag:"my garden"')).toEqual(['plan garden'])
   const { next, total } = await store.call('search.find', { q: 'garden', limit: 1 })
   expect([total, await find(store, 'garden', { cursor: next })]).toEqual([2, ['plan garden']])
+})
+
+it.each([
+  ['subtotal', 'cart\x1b[33m.\x1b[39msubtotal', 'cart.subtotal'],
+  ['"subtotal"', '\x1b[01;31m\x1b[Ksub\x1b[m\x1b[Ktotal is 3', 'subtotal is 3'],
+  ['"build failed"', '\x1b[1mbuild\x1b(B\x1b[m \x1b[31mfailed\x1b[0m', 'build failed'],
+])('finds %s in a command’s coloured output, and shows the hit without the codes', async (q, text, shown) => {
+  await using store = await testStore()
+  await store.import([chat('a', 'tool', { type: 'tool-result', text })])
+  expect(await find(store, q)).toEqual([shown])
+  expect(await find(store, '31m OR 39m')).toEqual([])
 })

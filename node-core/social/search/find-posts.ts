@@ -5,6 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { type Query, snippet } from '../../library/search/index.ts'
+import { offsetWithCodes } from '../../text/terminal-codes.ts'
 import { findWork, splitWorkQuery, type WorkCondition, wordsOf } from '../../text/tools/work.ts'
 import type { Asked, Hit, Page } from './pages.ts'
 import { searchable } from './passages.ts'
@@ -52,8 +53,9 @@ export async function hitOf(
   if (!passage) return undefined
   const source = work && withWork >= 0 ? work.text : text
   const { start, corrected, ...piece } = snippet(searchable(passage, source).toWellFormed(), query)
-  const offset = passage.start + text.indexOf(source) + start
-  const found = piece.marks.map(([from, to]): [number, number] => [offset + from, offset + to])
+  const offset = passage.start + text.indexOf(source)
+  const placeOf = (at: number): number => offset + offsetWithCodes(source, start + at)
+  const found = piece.marks.map(([from, to]): [number, number] => [placeOf(from), placeOf(to - 1) + 1])
   const title = withoutSecrets && social.title ? ((await texts.shown(account, thread, true))?.[0] ?? null) : social.title
   const { unit } = passage
   return {

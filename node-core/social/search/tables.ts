@@ -70,3 +70,15 @@ CREATE INDEX cached_text_by_number ON cached_text (account, number) WHERE number
 `,
   {},
 )
+
+/**
+ * After a change to tokenizing. A partial row is found by its earlier words until it is written again. Cached values cannot be
+ * partial, so they are indexed again, the newest first.
+ */
+export const socialReindexMigration = defineMigration(
+  `
+UPDATE record_text SET partial = 1 WHERE terms IS NOT NULL;
+DELETE FROM cached_text;
+`,
+  {},
+)

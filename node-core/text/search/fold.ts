@@ -1,6 +1,6 @@
 /**
- * Character classes and folding for search. Case, diacritics and compatibility forms are folded (NFKD). Chinese, Japanese,
- * Korean, Thai and similar scripts are handled per character.
+ * Character classes and folding for search. Case, diacritics, digits and compatibility forms are folded (NFKD). Chinese,
+ * Japanese, Korean, Thai and similar scripts are handled per character.
  */
 
 /** Separates words. */
@@ -32,6 +32,15 @@ const plain: Readonly<Record<string, string>> = {
   þ: 'th',
   ð: 'd',
   ς: 'σ',
+  // Persian and Urdu keyboards have their own kaf, yeh and heh. Arabic is often typed without the dots of a last letter.
+  ک: 'ك',
+  ی: 'ي',
+  ى: 'ي',
+  ة: 'ه',
+  ۃ: 'ه',
+  ہ: 'ه',
+  ە: 'ه',
+  ٱ: 'ا',
 }
 const spaceless =
   /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}ー]/u
@@ -49,11 +58,21 @@ const invisible = /[\u00ad\u034f\u061c\u180e\u200c-\u200f\u202a-\u202e\u2060-\u2
 const pages: (Uint32Array | undefined)[] = []
 const expansions = new Map<number, string>()
 
+const isDigit = (codePoint: number): boolean => /\p{Nd}/u.test(String.fromCodePoint(codePoint))
+
+/** Unicode encodes each script's digits in order from zero, and some scripts directly after another. */
+function digitValue(codePoint: number): number {
+  let zero = codePoint
+  while (isDigit(zero - 1)) zero--
+  return (codePoint - zero) % 10
+}
+
 function fold(codePoint: number): number {
   if (codePoint >= 0xd800 && codePoint <= 0xdfff) return separator
   const text = String.fromCodePoint(codePoint)
   if (invisible.test(text)) return transparent << classShift
   if (!wordCharacter.test(text)) return emojiCharacter.test(text) ? (pictograph << classShift) | codePoint : separator
+  if (isDigit(codePoint)) return (letter << classShift) | (0x30 + digitValue(codePoint))
   if (spaceless.test(text)) {
     const composed = text.normalize('NFKC')
     const single = composed.codePointAt(0) ?? codePoint
@@ -87,6 +106,23 @@ export const classOf = (looked: number): number => looked >>> classShift
 export const foldedOf = (looked: number): number => looked & codePointMask
 /** All the letters that an `expansion` folds to. */
 export const expansionOf = (codePoint: number): string => expansions.get(codePoint) ?? ''
+
+function foldCharacter(character: string): string {
+  const codePoint = character.codePointAt(0) ?? 0
+  const looked = lookUp(codePoint)
+  const kind = classOf(looked)
+  if (kind === transparent) return ''
+  if (kind === expansion) return expansionOf(codePoint)
+  if (kind === separator) return /[‘’]/.test(character) ? "'" : character.normalize('NFKC')
+  // Decomposed, so that Hangul and voiced kana match in either form.
+  return String.fromCodePoint(foldedOf(looked)).normalize('NFD')
+}
+
+/** Folds a text as search folds its words, and keeps what is between them. For whatever filters by typed text. */
+export const foldText = (text: string): string => text.replace(/\P{ASCII}/gu, foldCharacter).toLowerCase()
+
+/** Whether a list that is filtered by `typed` shows the entry `text`. */
+export const matchesTyped = (text: string, typed: string): boolean => foldText(text).includes(foldText(typed).trim())
 
 /** Folded byte for each ASCII character, or 0 for separators. */
 export const asciiFold: Uint8Array = new Uint8Array(128)

@@ -1,10 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Selects the excerpt that best shows a match. */
+import { withoutTerminalCodes } from '../terminal-codes.ts'
 import { type Occurrence, occurrencesOf } from './occurrences.ts'
 import type { Query } from './query.ts'
 
 export interface Snippet {
-  /** Offset in the source text, in UTF-16 units. */
+  /** Offset in the source text without its terminal codes, in UTF-16 units. */
   start: number
   text: string
   /** Sorted, non-overlapping ranges of `text` to highlight. */
@@ -19,7 +20,8 @@ const lead = 40
 const slack = 24
 
 /** Up to `length` UTF-16 units around the densest matches, or the start of the text if there are none. Takes 50 µs for 2 KB. */
-export function snippet(text: string, query: Query, { length = 160 }: { length?: number } = {}): Snippet {
+export function snippet(source: string, query: Query, { length = 160 }: { length?: number } = {}): Snippet {
+  const text = withoutTerminalCodes(source)
   const occurrences = occurrencesOf(text, query).sort((a, b) => a.start - b.start || a.end - b.end)
   const window = densest(occurrences, length)
   const first = occurrences[window.from]

@@ -19,6 +19,10 @@ export function isDotNet(text: string, at: number, inQuery: boolean): boolean {
   return !asciiFold[text.charCodeAt(at - 2)] || (!inQuery && text[at] === 'N')
 }
 
+/** Whether the word at `at` starts a version with a leading `v`. */
+export const isVersion = (text: string, at: number): boolean =>
+  (text.charCodeAt(at) | 32) === 0x76 && /^\d+\.\d/.test(text.slice(at + 1, at + 12))
+
 /** The end of the ASCII word joined to `text[start..at]` by a hyphen, or of a short one after a dot or apostrophe. Otherwise 0. */
 export function joinedEnd(text: string, start: number, at: number): number {
   if (at >= text.length) return 0

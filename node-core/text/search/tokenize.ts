@@ -3,12 +3,15 @@
  * Splits text into terms, without stemming.
  * - Words are folded UTF-8, at most {@link termBytes} bytes. camelCase words also yield each run of their parts.
  * - `C++`, `C#` and `.NET` are terms. `Wi-Fi` and `Node.js` also yield a joined spelling, marked with {@link joinedMark}.
+ * - A version such as `v20.11.1` also yields its first number without the `v`. A query yields only that.
  * - Each ideograph starts one term: a bigram, or a unigram at the end of a run. Queries match a longer run as a phrase and a
  * single character as a prefix.
  * - An emoji sequence, such as a family or flag, is one term distinct from its components. Skin tones and variation
  * selectors are ignored.
+ * - A terminal's colour codes are skipped, also inside a word.
  */
 
+import { ESCAPE, endOfCode } from '../terminal-codes.ts'
 import {
   asciiFold,
   classOf,
@@ -21,7 +24,7 @@ import {
   separator,
   transparent,
 } from './fold.ts'
-import { isDotNet, joinedEnd, joinedMark, symbolLength } from './spellings.ts'
+import { isDotNet, isVersion, joinedEnd, joinedMark, symbolLength } from './spellings.ts'
 
 /** Maximum term length. Longer words are truncated. */
 export const termBytes = 64
@@ -47,7 +50,7 @@ const PLAIN = 1
 const BREAK = 2
 /** ASCII characters that fold to themselves, and those that end a word without being part of a spelling. */
 const plainKinds = asciiFold.map((folded, code) =>
-  folded === 0 ? (/[-.'#+]/.test(String.fromCharCode(code)) ? 0 : BREAK) : folded === code ? PLAIN : 0,
+  folded === 0 ? (code === ESCAPE || /[-.'#+]/.test(String.fromCharCode(code)) ? 0 : BREAK) : folded === code ? PLAIN : 0,
 )
 const netHash = termHash(new TextEncoder().encode('net'), 0, 3)
 
@@ -107,7 +110,7 @@ export class Tokenizer {
       const code = text.charCodeAt(at)
       if (code < 128) {
         if (asciiFold[code] === 0) {
-          at++
+          at = Math.max(at + 1, code === ESCAPE ? endOfCode(text, at) : 0)
           this.#runBefore = false
         } else {
           const end = this.#plainWords(at)
@@ -190,7 +193,12 @@ export class Tokenizer {
       const code = text.charCodeAt(at)
       if (code < 128) {
         const folded = asciiFold[code]!
-        if (folded === 0) break
+        if (folded === 0) {
+          const next = code === ESCAPE ? endOfCode(text, at) : at
+          if (next === at) break
+          at = next
+          continue
+        }
         if (code !== folded) {
           if ((lower || (upper && isLower(text.charCodeAt(at + 1)))) && parts <= partLimit) {
             this.#partByte[parts] = used
@@ -226,7 +234,9 @@ export class Tokenizer {
       if (!this.#asked) this.#emit(from, used, hash, start, at)
       return this.#symbol(start - 1, at)
     }
-    this.#emit(from, used, hash, start, at)
+    const version = text.charCodeAt(at) === 0x2e && isVersion(text, start)
+    if (!version || !this.#asked) this.#emit(from, used, hash, start, at)
+    if (version) this.#emit(from + 1, used, termHash(bytes, from + 1, used), start, at)
     const joined = this.#asked || used - from !== at - start ? 0 : joinedEnd(text, start, at)
     if (joined > 0) this.#joined(from, used, start, at, joined)
     if (parts > 0 && parts < partLimit && !this.#asked) this.#parts(parts, from, used, start, at)

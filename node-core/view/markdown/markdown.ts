@@ -14,7 +14,7 @@ export interface MarkdownProps {
   citations?: readonly Citation[] | undefined
   /** Number of enclosing headings in the message. */
   under?: number | undefined
-  /** Links each hashtag to this URL followed by the tag. */
+  /** With `mentions`, links each hashtag to this URL followed by the tag. */
   hashtags?: string | undefined
   /** For a comment or a reply, where `@name` is a person. */
   mentions?: boolean

@@ -2,8 +2,9 @@
  * Hides from the parser what it would misread. Each character is replaced by one Unicode noncharacter, so that the positions in the
  * tree are those of the source. Pure.
  */
+import { linksBeforeText } from '../../text/links.ts'
 import { codeBlocksIn, type FenceLine } from '../../text/markdown-fences.ts'
-import { isInTableRow, type Span, spacedLetter, spansIn, unspaced } from '../../text/markdown-spans.ts'
+import { isInTableRow, type Span, spacedLetter, spansIn } from '../../text/markdown-spans.ts'
 
 /** A formula or an address, which the parser takes as a whole. */
 export interface Piece extends Omit<Span, 'kind'> {
@@ -42,14 +43,6 @@ function longOpenBrackets(prose: string): number[] {
   return [...long, ...open.filter((start) => prose.length - start > MAX_LABEL)]
 }
 
-/**
- * GFM ends a bare URL only at a space. In scripts without spaces, it must also end at punctuation, a bracket or the host's name.
- */
-const address = new RegExp(
-  String.raw`(?<![\w<="'/]|\]\()https?://(?:[\w.:-]{1,300}(?=[${unspaced}])|(?:[^\s<>()*\x60\ufdd0-\ufdef，。、；：！？（）「」『』【】《》]|\([^\s()]{0,100}\)){1,2000}` +
-    String.raw`(?=[\ufdd0，。、；：！？（）「」『』【】《》]|(?:\)|\*\*)[*)]{0,3}[${unspaced}]))`,
-  'gu',
-)
 /** Bold text that CommonMark refuses, because it ends with a space, or with a mark right before a letter. */
 const looseEnd = new RegExp(String.raw`^(?: \*\*(?![\p{L}\p{N}*])|[:.,;!?)%"”]\*\*${spacedLetter})`, 'u')
 
@@ -96,10 +89,7 @@ export function mask(source: string): Masked {
   const withoutCode = [...characters]
   for (const { start, end } of code) withoutCode.fill('`', start, end)
   const prose = withoutCode.join('')
-  for (const { 0: found, index } of prose.matchAll(address)) {
-    const content = found.replace(/[.,:;!?]{1,9}$/, '')
-    add({ kind: 'address', start: index, end: index + content.length, content })
-  }
+  for (const { start, end } of linksBeforeText(prose)) add({ kind: 'address', start, end, content: prose.slice(start, end) })
   for (const { 0: found, index } of prose.matchAll(/“[^“”\n]{1,200}”/g))
     if (found.includes('|') && !found.includes('\\|') && isInTableRow(prose, index)) hide(index, index + found.length, '|')
   for (const { 0: found, index } of prose.matchAll(/\*\*[^\s*][^*\n]*\*\*/g)) {

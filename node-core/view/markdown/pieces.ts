@@ -1,7 +1,9 @@
 /** The parser's extension for the formulas and addresses that `mask.ts` found. */
+
 import type { Extension as TreeExtension } from 'mdast-util-from-markdown'
 import type {} from 'mdast-util-math'
 import type { math } from 'micromark-extension-math'
+import { targetOf } from '../../text/links.ts'
 import { FILLER, FIRST_NUMBER, PIECE, type Piece } from './mask.ts'
 
 type Syntax = ReturnType<typeof math>
@@ -35,7 +37,7 @@ export const piecesToTree = (pieces: readonly Piece[]): TreeExtension => ({
       if (kind !== 'address')
         this.enter({ type: 'inlineMath', value: content.trim(), data: { display: kind === 'display' } }, token)
       else if (this.stack.some(({ type }) => type === 'link')) this.enter({ type: 'text', value: content }, token)
-      else this.enter({ type: 'link', url: content, children: [text] }, token)
+      else this.enter({ type: 'link', url: targetOf(content), children: [text] }, token)
     },
   },
   exit: {

@@ -13,7 +13,7 @@ import { Fenced } from '../made/result.ts'
 import { type Citation, splitAtMarks, unmarked } from './citation-marks.ts'
 import { directionOf, dirFor } from './direction.ts'
 import { CitationNumber, ExternalLink, ImageLink, TaskMark } from './elements.ts'
-import { joinAddresses, withMentions } from './mentions.ts'
+import { joinAddresses, withNames } from './mentions.ts'
 import { isDisplayed } from './tidy.ts'
 
 /** Deeper parts of a tree are shown as their source. */
@@ -27,7 +27,7 @@ interface RenderOptions {
   readonly citations?: readonly Citation[] | undefined
   /** Number of enclosing headings in the message. Defaults to 0. */
   readonly under?: number | undefined
-  /** Links each hashtag to this URL followed by the tag. */
+  /** With `mentions`, links each hashtag to this URL followed by the tag. */
   readonly hashtags?: string | undefined
   readonly mentions?: boolean | undefined
   /** Renders a node in place of the usual element, unless it returns undefined. */
@@ -86,11 +86,12 @@ function render(node: Nodes, context: Context): ReactNode {
   const replaced = context.override?.(node)
   if (replaced !== undefined) return replaced
   const inside = (): ReactNode =>
-    'children' in node &&
-    renderChildren(node, node.type.startsWith('link') ? { ...context, hashtags: undefined, mentions: false } : context)
+    'children' in node && renderChildren(node, node.type.startsWith('link') ? { ...context, mentions: false } : context)
   switch (node.type) {
     case 'text':
-      return context.mentions ? withMentions(node.value, (piece) => cited(piece, context)) : cited(node.value, context)
+      return context.mentions
+        ? withNames(node.value, context.hashtags, (piece) => cited(piece, context))
+        : cited(node.value, context)
     case 'paragraph':
       return h('p', { dir: dirFor(node) }, inside())
     case 'heading':
@@ -201,23 +202,14 @@ function table(node: Table, context: Context): ReactNode {
 }
 
 /** Renders text with its citation numbers. */
-function cited(text: string, { citations, hashtags }: Context): ReactNode {
+function cited(text: string, { citations }: Context): ReactNode {
   const pieces = splitAtMarks(text)
-  if (pieces.length === 1) return hashtags ? tagged(text, hashtags) : lines(text)
+  if (pieces.length === 1) return lines(text)
   return pieces.map((piece, key) => {
     const citation = key % 2 === 1 ? citations?.[Number(piece)] : undefined
     return h(Fragment, { key }, key % 2 === 0 ? lines(piece) : citation && h(CitationNumber, { citation }))
   })
 }
-
-const tagged = (text: string, base: string): ReactNode =>
-  text
-    .split(/(?<![\p{L}\p{N}_/&@])#(\p{L}[\p{L}\p{M}\p{N}_]{0,63})/u)
-    .map((piece, key) =>
-      key % 2 === 0
-        ? h(Fragment, { key }, lines(piece))
-        : h('a', { key, href: base + encodeURIComponent(piece.toLowerCase()), rel: 'tag' }, `#${piece}`),
-    )
 
 /** Preserves line breaks, as chat apps do. */
 const lines = (text: string): ReactNode =>

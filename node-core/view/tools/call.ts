@@ -3,6 +3,7 @@
 import { Bot, CircleAlert, CornerDownRight, FilePen, FileText, ListChecks, Search, Terminal, Wrench } from 'lucide-react'
 import { type ComponentProps, Fragment, createElement as h, type ReactNode } from 'react'
 import { type IntlShape, useIntl } from 'react-intl'
+import { withoutTerminalCodes } from '../../text/terminal-codes.ts'
 import { totalChanges } from '../../text/tools/changes.ts'
 import type { PlanItem, Step } from '../../text/tools/step-types.ts'
 import { failedCommands, inputOf, stepOf, stepsIn, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
@@ -129,7 +130,7 @@ function Output({ unit: { id, text: value, data } }: { unit: Identified }): Reac
   return h(
     Fragment,
     null,
-    value && h(Value, { value, id, name: text('content.tool.output') }),
+    value && h(Value, { value: withoutTerminalCodes(value), id, name: text('content.tool.output') }),
     data !== undefined && h(Value, { value: data, id: `${id} data`, name: text('content.tool.data') }),
     !value && data === undefined && h('p', null, text('content.tool.nothing')),
   )
@@ -141,7 +142,7 @@ export function ToolResult({ unit }: { unit: Identified }): ReactNode {
     id: unit.id,
     icon: unit.error ? CircleAlert : CornerDownRight,
     title: text(unit.error ? 'content.tool.error' : 'content.tool.result', { name: unit.name ?? '' }).trim(),
-    summary: firstLine(unit.text) ?? summaryOf(unit.data),
+    summary: firstLine(withoutTerminalCodes(unit.text)) ?? summaryOf(unit.data),
     failed: unit.error,
     inside: () => h(Output, { unit }),
   })

@@ -2,6 +2,7 @@ import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type Role, roles } from '../../../node-core/contract/content.ts'
 import { type MadeKind, madeKinds } from '../../../node-core/contract/library/made.ts'
+import { matchesTyped } from '../../../node-core/text/search/fold.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Facets, useFacets } from '../../queries/library/facets.ts'
 import { useProjects } from '../../queries/library/projects.ts'
@@ -102,9 +103,9 @@ function Checks(props: { name: string; choices: readonly Choice[]; chosen: reado
   const text = useText()
   const intl = useIntl()
   const [words, setWords] = useState('')
-  const wanted = words.trim().toLocaleLowerCase()
+  const wanted = words.trim()
   const [showsAll, setShowsAll] = useState(false)
-  const found = props.choices.filter(({ label }) => label.toLocaleLowerCase().includes(wanted))
+  const found = props.choices.filter(({ label }) => matchesTyped(label, wanted))
   const shown = found.filter(({ value }, at) => showsAll || at < longList || props.chosen.includes(value))
   return (
     <fieldset className={css.checks}>

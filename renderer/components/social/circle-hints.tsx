@@ -1,7 +1,9 @@
 /** For each circle that a share goes to: its topics, and whether later members can read the share. */
+
 import type { Circle } from '../../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
-import { foldTag, hashtagsIn } from '../../../node-core/contract/social/post-text.ts'
+import { foldTag, hashtagsIn, typedTag } from '../../../node-core/contract/social/post-text.ts'
+import { foldText } from '../../../node-core/text/search/fold.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useJoinedCircles } from '../../queries/circles.ts'
 import { useRead } from '../../queries/social.ts'
@@ -9,7 +11,6 @@ import post from './post.module.css'
 import css from './social.module.css'
 
 const MAX_SUGGESTIONS = 6
-const lastTag = /(?<=^|\s)#[\p{L}\p{M}\p{N}_]*$/u
 
 interface CommentProps {
   comment: string | undefined
@@ -32,10 +33,13 @@ export function CircleHints({ circles, ...props }: CommentProps & { circles: rea
 function Hints({ circle: { id, name, history }, comment = '', change }: CommentProps & { circle: Circle }) {
   const text = useText()
   const { topics = [] } = useRead(feed['feed.topics'], { circle: id }).data ?? {}
-  const typed = foldTag(lastTag.exec(comment)?.[0] ?? '')
+  const typed = typedTag(comment) ?? ''
   const used = hashtagsIn(comment)
-  const offered = topics.map((topic) => topic.name).filter((tag) => tag.startsWith(typed) && !used.includes(tag))
-  const add = (tag: string): void => change({ comment: `${comment.replace(lastTag, '').replace(/\S$/u, '$& ')}#${tag} ` })
+  const offered = topics
+    .map((topic) => topic.name)
+    .filter((tag) => foldText(tag).startsWith(foldText(foldTag(typed))) && !used.includes(tag))
+  const add = (tag: string): void =>
+    change({ comment: `${comment.slice(0, comment.length - typed.length).replace(/\S$/u, '$& ')}#${tag} ` })
   return (
     <div className={css.soft}>
       <p>

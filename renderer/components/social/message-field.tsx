@@ -1,10 +1,11 @@
 import { Popover, PopoverProvider } from '@ariakit/react'
 import { type ComponentProps, type KeyboardEvent, type RefObject, useId, useState } from 'react'
 import type { Person } from '../../../node-core/contract/social/person.ts'
+import { typedMention } from '../../../node-core/contract/social/post-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useAccount } from '../../queries/account.ts'
 import menu from '../overlays/menu.module.css'
-import { mentionOf, suggest, typedMention } from './mention-names.ts'
+import { mentionOf, suggest } from './mention-names.ts'
 import { PersonOption } from './person.tsx'
 
 interface Props extends Omit<ComponentProps<'textarea'>, 'onChange'> {

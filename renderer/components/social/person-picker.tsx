@@ -2,6 +2,7 @@ import { Combobox, ComboboxItem, ComboboxPopover, useComboboxStore, useStoreStat
 import { useId } from 'react'
 import { type PersonDetails, people } from '../../../node-core/contract/api/social/people.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { matchesTyped } from '../../../node-core/text/search/fold.ts'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
 import type { Client } from '../../client.ts'
@@ -35,13 +36,13 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
   const id = useId()
   const store = useComboboxStore()
   const typed = useStoreState(store, 'value').trim()
-  const wanted = typed.toLowerCase().replace(/^@/, '')
+  const wanted = typed.replace(/^[@＠]/, '')
   const suggestions = useContacts()
     .filter(
       (one) =>
         (anyone || one.vivim || (one.deltaChat && !vivimOnly)) &&
         !exclude.includes(one.id) &&
-        `${one.name} ${one.handle}`.toLowerCase().includes(wanted),
+        matchesTyped(`${one.name} ${one.handle}`, wanted),
     )
     .slice(0, MAX_SUGGESTIONS)
   const { mutate, error, isPending } = useAction()

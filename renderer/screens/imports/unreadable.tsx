@@ -1,4 +1,5 @@
 import { useDeferredValue, useState } from 'react'
+import { matchesTyped } from '../../../node-core/text/search/fold.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { ImportReport } from '../../queries/library/imports.ts'
 import css from './report.module.css'
@@ -13,11 +14,11 @@ export function Unreadable({ report: { conversations } }: { report: ImportReport
   const say = useReason()
   const { unreadable, unreadableTotal } = conversations
   const [words, setWords] = useState('')
-  const wanted = useDeferredValue(words).trim().toLowerCase()
+  const wanted = useDeferredValue(words).trim()
   if (unreadable.length === 0) return null
   const found = unreadable
     .map((finding) => ({ ref: finding.ref, said: say(finding) }))
-    .filter(({ ref, said }) => `${ref} ${said.words}`.toLowerCase().includes(wanted))
+    .filter(({ ref, said }) => matchesTyped(`${ref} ${said.words}`, wanted))
   return (
     <section className={css.section}>
       <h2>{text('imports.unreadable')}</h2>

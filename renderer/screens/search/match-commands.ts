@@ -1,4 +1,5 @@
 /** Matches commands against palette input. */
+import { foldText } from '../../../node-core/text/search/fold.ts'
 import type { PaletteCommand as Command } from './palette-commands.ts'
 
 const mostNamed = 4
@@ -9,12 +10,7 @@ const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u
 /** `label` is the setting that matched, if the command's own words did not. */
 export type Match = Command & { readonly label?: string }
 
-const wordsOf = (text: string): string[] =>
-  text
-    .normalize('NFD')
-    .replace(/\p{Mn}/gu, '')
-    .toLowerCase()
-    .match(/[\p{L}\p{N}]+/gu) ?? []
+const wordsOf = (text: string): string[] => foldText(text).match(/[\p{L}\p{M}\p{N}]+/gu) ?? []
 
 /** `named`: matches by name, which come before conversations. `others`: matches by other words, or defaults for empty input. */
 export function matchCommands(all: readonly Command[], typed: string): { named: Match[]; others: Match[] } {

@@ -9,6 +9,7 @@ import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
 import type { Position, Secret } from '../../../text/found-credentials.ts'
+import { withoutTerminalCodes } from '../../../text/terminal-codes.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
 import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
@@ -242,7 +243,8 @@ function messageDocument(library: Library, shown: VisibleConversation, entry: Tr
     unitWith(excerpt): UnitId {
       if (entry.units === 1) return unitIdOf(id, 0)
       const units = unitsOf(message)
-      const unit = units.find((one) => one.text.includes(excerpt)) ?? units.find((one) => one.text.length > 0)
+      const unit =
+        units.find((one) => withoutTerminalCodes(one.text).includes(excerpt)) ?? units.find((one) => one.text.length > 0)
       return unitIdOf(id, unit?.index ?? 0)
     },
   }

@@ -103,7 +103,7 @@ const otherLanguages: readonly Language[] = [
   {
     letters: /^\p{Script=Arabic}{3,}$/u,
     stem: arabic,
-    stopWords: words('ان انا او اي اين الى التي الذي على عن في كان كم كيف لا لماذا ما ماذا متى مع من هذا هذه هل هو هي'),
+    stopWords: words('ان انا او اي اين الي التي الذي علي عن في كان كم كيف لا لماذا ما ماذا متي مع من هذا هذه هل هو هي'),
   },
 ]
 

@@ -134,7 +134,7 @@ function withHashtags(text: string, object: Document): string {
   const present = new Set(hashtagsIn(text))
   const missing = documentsOf(object['tag'])
     .filter((tag) => hasType(tag, 'Hashtag'))
-    .map((tag) => textOf(tag, 'name', 101).replace(/[^\p{L}\p{M}\p{N}_]|^_+|_+$/gu, ''))
+    .map((tag) => textOf(tag, 'name', 101).replace(/[^\p{L}\p{M}\p{N}_·・]|^_+|_+$/gu, ''))
     .filter((name) => /\p{L}/u.test(name) && !present.has(foldTag(name)) && present.add(foldTag(name)))
   const line = missing.slice(0, MAX_HASHTAGS).map((name) => `#${name}`)
   return [text, line.join(' ')].filter(Boolean).join('\n\n')

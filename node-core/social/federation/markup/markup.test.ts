@@ -117,3 +117,12 @@ it('shows a MathML formula as its TeX source', () => {
 it('marks remote HTML that was cut', () => {
   expect(remoteHtmlToMarkdown('<b>a</b> '.repeat(3000))).toMatch(/…$/)
 })
+
+it('ends a link for other servers before the sentence goes on, except in code', () => {
+  const { text } = markdownToHtml('请看https://a.example/b，然后 `https://a.example/c，好`')
+  expect(text).toMatch(/href="https:\/\/a.example\/b"[^>]*>https:\/\/a.example\/b<\/a>，然后 <code>https:\/\/a.example\/c，好</)
+})
+
+it('gives other servers the tags and mentions of any script', () => {
+  expect(namesIn('＃料理 #نرم\u200cافزار 请@cy@a.example看')).toEqual(['#料理', '#نرم\u200cافزار', '@cy@a.example'])
+})

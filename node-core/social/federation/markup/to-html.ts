@@ -1,7 +1,10 @@
 /** Renders Markdown for other servers and feed readers. The result is sanitized after rendering, and loads nothing. */
+
 import { micromark } from 'micromark'
 import { gfmHtml } from 'micromark-extension-gfm'
 import sanitize from 'sanitize-html'
+import { splitText, type TextPiece } from '../../../contract/social/post-text.ts'
+import { linksBeforeText, targetOf } from '../../../text/links.ts'
 import { spansIn } from '../../../text/markdown-spans.ts'
 import { markdownSyntax } from '../../../text/markdown-syntax.ts'
 import { Markup, markup } from './html.ts'
@@ -22,8 +25,18 @@ const policy: sanitize.IOptions = {
   },
 }
 const MAX_DELIMITERS = 1500
-const tagOrMention =
-  /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
+
+/** Writes out the links whose end the parser would not find. */
+function withExplicitLinks(markdown: string): string {
+  const prose = markdown.replace(/(```|~~~)[\s\S]*?(?:\1|$)|`[^`\n]*`|\n\n {4}.*/g, (code) => '`'.repeat(code.length))
+  let [written, from] = ['', 0]
+  for (const { start, end } of linksBeforeText(prose)) {
+    if (markdown[start - 1] === '[') continue
+    written += `${markdown.slice(from, start)}<${targetOf(markdown.slice(start, end))}>`
+    from = end
+  }
+  return written + markdown.slice(from)
+}
 
 /**
  * Markdown parsing is superlinear in the number of delimiters, so text with more than `MAX_DELIMITERS` of them outside code
@@ -40,7 +53,7 @@ export function markdownToHtml(markdown: string): Markup {
     from = end
   }
   source += markdown.slice(from)
-  const html = sanitize(micromark(source, syntax), policy)
+  const html = sanitize(micromark(withExplicitLinks(source), syntax), policy)
   return new Markup(html.replace(/<p>[\s\S]*?<\/p>/g, (paragraph) => paragraph.replace(/(?:<br \/>)?\n/g, '<br />')))
 }
 
@@ -59,23 +72,24 @@ export const withoutTables = ({ text }: Markup): Markup =>
 /** Links each `#tag` and `@user@host` outside code and other links for which `urlOf` returns a URL. */
 export function renderComment(markdown: string, urlOf: (name: string) => string | undefined): Markup {
   // An entity keeps `user@host` from becoming an e-mail link.
-  const source = markdown.replace(/```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<![\w/])(@[\w.-]{1,64})@/g, (all, user?: string) =>
+  const source = markdown.replace(/```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<![\w/])([@＠][\w.-]{1,64})@/g, (all, user?: string) =>
     user ? `${user}&#64;` : all,
   )
-  const link = (name: string): string => {
-    const url = urlOf(name)
+  const link = ({ kind, text: name }: TextPiece): string => {
+    const isName = kind === 'tag' || (kind === 'mention' && name.includes('@', 1))
+    const url = isName && urlOf((kind === 'tag' ? '#' : '@') + name.slice(1))
     if (!url) return name
-    return name.startsWith('#')
+    return kind === 'tag'
       ? markup`<a href="${url}" class="mention hashtag" rel="tag">${name}</a>`.text
       : markup`<span class="h-card"><a href="${url}" class="u-url mention">${name}</a></span>`.text
   }
   const pieces = markdownToHtml(source).text.split(/(<a [\s\S]*?<\/a>|<code[\s\S]*?<\/code>|<[^>]*>)/)
-  return new Markup(pieces.map((piece, index) => (index % 2 ? piece : piece.replace(tagOrMention, link))).join(''))
+  return new Markup(pieces.map((piece, index) => (index % 2 ? piece : splitText(piece).map(link).join(''))).join(''))
 }
 
 /** The distinct hashtags and mentions of a comment, each with its `#` or `@`. */
 export function namesIn(markdown: string): string[] {
   const names = new Set<string>()
-  if (/[#@]/.test(markdown)) renderComment(markdown, (name) => void names.add(name))
+  if (/[#＃@]/.test(markdown)) renderComment(markdown, (name) => void names.add(name))
   return [...names]
 }

@@ -4,6 +4,7 @@ import { assistantName } from '../../../contract/library/assistant-name.ts'
 import { type Card, type CardSource, cardOf } from '../../../contract/social/card.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { escapeMarkdown } from '../../../contract/social/post-messages.ts'
+import { foldTag } from '../../../contract/social/post-text.ts'
 import { isSaid } from '../../../contract/social/turns.ts'
 import { isImage } from '../../../render/job.ts'
 import { fenceFor } from '../../../text/html-to-markdown.ts'
@@ -117,7 +118,7 @@ function cardTurns({ question, highlight, assistant = 'Assistant' }: Card): Turn
 }
 
 export const hashtagUrl = (post: PostView, name: string): string | undefined =>
-  name.startsWith('#') ? new URL(`/hashtag/${encodeURIComponent(name.slice(1).toLowerCase())}`, post.url).href : undefined
+  name.startsWith('#') ? new URL(`/hashtag/${encodeURIComponent(foldTag(name))}`, post.url).href : undefined
 
 /** Title and description for previews: the comment, the question and the highlight. A content warning replaces both. */
 export function summaryOf(post: PostView, author: string): { title: string; description: string } {

@@ -1,6 +1,8 @@
 /** Loads the data for public pages, Atom feeds and media. */
+
 import { Readable } from 'node:stream'
 import { isVivimError } from '../../../contract/errors.ts'
+import { foldTag, hashtagsIn } from '../../../contract/social/post-text.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { found, postView, replyView } from '../local.ts'
 import { atomFeed } from '../pages/atom.ts'
@@ -71,9 +73,8 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
       return html(body, secondsFor([item]))
     }),
     timelinePage: page(async ({ params }) => {
-      const tag = params.tag && found(/^[\p{L}\p{M}\p{N}_]{1,64}$/u.exec(params.tag.toLowerCase())?.[0])
-      const tagged = (text = ''): boolean => [...(text.toLowerCase().match(/#[\p{L}\p{M}\p{N}_]+/gu) ?? [])].includes(`#${tag}`)
-      const entries = await nodeTimeline(deps, ({ content }) => !tag || tagged(content.comment))
+      const tag = params.tag && found(hashtagsIn(`#${params.tag}`).find((one) => one === foldTag(params.tag ?? '')))
+      const entries = await nodeTimeline(deps, ({ content }) => !tag || hashtagsIn(content.comment ?? '').includes(tag))
       const url = deps.origin() + (tag ? `/hashtag/${encodeURIComponent(tag)}` : '/public')
       const body = await render([url, entries], async () =>
         timelinePage(tag ? `#${tag}` : 'Recent posts', url, { posts: await cardsOf(deps, entries) }),

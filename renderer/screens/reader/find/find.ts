@@ -1,4 +1,7 @@
 /** Find in conversation, ignoring case, accents and whitespace differences. */
+
+import { foldText } from '../../../../node-core/text/search/fold.ts'
+import { withoutTerminalCodes } from '../../../../node-core/text/terminal-codes.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 
 /** A match: the unit's index and the zero-based occurrence within it. */
@@ -7,20 +10,15 @@ export interface Match {
   readonly nth: number
 }
 
-/** Normalizes case, accents and whitespace. */
-export const folded = (text: string): string =>
-  text
-    .normalize('NFD')
-    .replace(/\p{Mn}/gu, '')
-    .toLowerCase()
-    .replace(/\s+/g, ' ')
+/** Folds as search does, and normalizes whitespace. */
+export const folded = (text: string): string => foldText(text).replace(/\s+/g, ' ')
 
 const kept = new WeakMap<Unit, string>()
 /** A unit's normalized text, without Markdown syntax or link URLs. */
 export function visibleText(unit: Unit): string {
   const known = kept.get(unit)
   if (known !== undefined) return known
-  const text = folded(unit.kind === 'code' ? (unit.code ?? unit.text) : plain(unit.text))
+  const text = folded(unit.kind === 'code' ? (unit.code ?? unit.text) : plain(withoutTerminalCodes(unit.text)))
   kept.set(unit, text)
   return text
 }

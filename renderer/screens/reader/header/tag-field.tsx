@@ -1,6 +1,7 @@
 import { Combobox, ComboboxItem, ComboboxPopover, ComboboxProvider } from '@ariakit/react'
 import { useDeferredValue, useState } from 'react'
 import { MAX_TAG_LENGTH } from '../../../../node-core/contract/content.ts'
+import { matchesTyped } from '../../../../node-core/text/search/fold.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { errorText } from '../../../components/notice.tsx'
 import menu from '../../../components/overlays/menu.module.css'
@@ -23,8 +24,8 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
   const set = useSetTag(useReaderConversation())
   const { data: names = [] } = useTagNames()
   const [value, setValue] = useState('')
-  const wanted = useDeferredValue(value.trim().toLowerCase())
-  const matching = names.filter((name) => name.toLowerCase().includes(wanted)).slice(0, offered)
+  const wanted = useDeferredValue(value.trim())
+  const matching = names.filter((name) => matchesTyped(name, wanted)).slice(0, offered)
   const add = (name: string) => {
     const tag = name.trim()
     if (!tag) return close()
