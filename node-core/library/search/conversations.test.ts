@@ -111,3 +111,24 @@ it.each(['x'.repeat(10_000), '東京'.repeat(5000), '- '.repeat(5000), '😀'.re
     expect((await ask(store, q)).total).toBe(0)
   },
 )
+
+it('keeps a conversation that began before a date filter first, if it has all the words and a match within the dates', async () => {
+  const day = (number: number) => Date.UTC(2025, 0, number)
+  const dated = (one: Conversation, ...days: number[]): Conversation => ({
+    ...one,
+    created: day(days[0] ?? 0),
+    messages: one.messages.map((message, at) => ({ ...message, time: day(days[at] ?? 0) })),
+  })
+  await using store = await testStore()
+  await store.import([
+    dated(chat('Japan in spring', 'Where does the Shinkansen stop?', 'Book a hotel by the river.'), 1, 20),
+    dated(chat('Prices', 'Which hotel in Japan is the cheapest?'), 21),
+    dated(chat('Last year', 'A hotel in Japan near the Shinkansen', 'Thanks'), 2, 22),
+  ])
+  const { items, total } = await ask(store, 'japan shinkansen hotel', { from: day(10) })
+  expect(total).toBe(1)
+  expect(items.map(({ conversation, time, nearest }) => [conversation?.title, time, nearest])).toEqual([
+    ['Japan in spring', day(20), undefined],
+    ['Prices', day(21), true],
+  ])
+})

@@ -129,6 +129,24 @@ export async function applyFilter(segment: OpenSegment, candidates: Candidates, 
   retain(candidates, (document) => accepts(blocks.get(Math.floor(document / documentsPerBlock))!, document % documentsPerBlock))
 }
 
+/** Marks with 1 the candidates that are outside the filter's dates. Undefined if it has none. */
+export async function outsideDates(
+  segment: OpenSegment,
+  { count, documents }: Candidates,
+  { from, to }: SearchFilter,
+): Promise<Uint8Array | undefined> {
+  if (from === undefined && to === undefined) return undefined
+  const accepts = acceptor(segment, { from, to })
+  const outside = new Uint8Array(count)
+  for (let i = 0; i < count; ) {
+    const index = Math.floor(documents[i]! / documentsPerBlock)
+    const block = await segment.documents(index)
+    for (; i < count && documents[i]! < (index + 1) * documentsPerBlock; i++)
+      outside[i] = Number(!accepts(block, documents[i]! % documentsPerBlock))
+  }
+  return outside
+}
+
 function acceptor(segment: OpenSegment, { roles, models, from = 0, to = 2 ** 32, conversation }: SearchFilter) {
   const numbers = models && new Set(segment.header.models.flatMap((model, i) => (models.has(model) ? [i + 1] : [])))
   let asked = -1

@@ -19,6 +19,8 @@ export interface Scored {
   candidates: Candidates
   /** NaN for a candidate that counts for its conversation, but must not be a hit. */
   scores: Float64Array
+  /** 1 for a candidate outside the dates that were asked for. Its words count for its conversation, but it is never the best passage. */
+  outside?: Uint8Array | undefined
   /** The weight of each candidate's role. */
   boosts?: Float64Array
   /** The weight of each document's best run of the query's words. */
@@ -121,6 +123,7 @@ export function weighMessages(found: readonly Scored[]): void {
 }
 
 export const isTitle = ({ of, at }: Passage): boolean => of.boosts?.[at] === roleWeights[documentRoles.title]
+export const isOutside = ({ of, at }: Passage): boolean => of.outside?.[at] === 1
 export const scoreOf = ({ of, at }: Passage): number => of.scores[at]!
 
 /** A segment's candidates, with the ends and rows of its spans. */
@@ -174,15 +177,16 @@ export async function scoreConversations(
 }
 
 function addMatches({ of, ends, rows }: Part, part: number, columns: Columns): void {
-  const { candidates, scores, boosts } = of
+  const { candidates, scores, boosts, outside } = of
   const { count, documents, times, exact } = candidates
   const { clauses, bestScores, bestPart, bestAt } = columns
   for (let first = 0, span = 0, end = 0; first < count; first = end) {
     while (documents[first]! >= ends[span]!) span++
     const row = rows[span]!
-    let best = first
-    for (; end < count && documents[end]! < ends[span]!; end++) if (isBetter(scores[end]!, scores[best]!)) best = end
-    if (isBetter(scores[best]!, bestScores[row]!)) {
+    let best = -1
+    for (; end < count && documents[end]! < ends[span]!; end++)
+      if (!outside?.[end] && (best < 0 || isBetter(scores[end]!, scores[best]!))) best = end
+    if (best >= 0 && isBetter(scores[best]!, bestScores[row]!)) {
       bestScores[row] = scores[best]!
       bestPart[row] = part
       bestAt[row] = best

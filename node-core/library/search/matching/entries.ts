@@ -1,6 +1,6 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Chooses the conversations of a page, and the passages that stand for each. */
-import { isTitle, type Passage, type Ranking, scoreOf } from './conversations.ts'
+import { isOutside, isTitle, type Passage, type Ranking, scoreOf } from './conversations.ts'
 import { type Hit, hitAt, type Place } from './score.ts'
 
 /** A conversation, as its best passage with the conversation's score. */
@@ -42,12 +42,13 @@ const bestAmong = (passages: readonly Passage[]): Passage | undefined =>
 
 /** The best passage, the title if it matches and, if the conversation has all the words, passages with those that they lack. */
 async function shownOf(all: readonly Passage[], clauses: number, hasAll: boolean): Promise<{ shown: Passage[]; count: number }> {
-  const passages = all.filter((passage) => !isTitle(passage))
+  const texts = all.filter((passage) => !isTitle(passage))
+  const passages = texts.filter((passage) => !isOutside(passage))
   const best = bestAmong(passages)
   const shown = [...(best ? [await lastQuotation(best, passages)] : []), ...all.filter(isTitle)]
   for (let clause = 0; clause < clauses && hasAll; clause++)
     if (!shown.some((passage) => hasClause(passage, clause)))
-      shown.push(bestAmong(passages.filter((passage) => hasClause(passage, clause)))!)
+      shown.push(bestAmong(texts.filter((passage) => hasClause(passage, clause)))!)
   const whole = passages.filter(({ of, at }) => of.candidates.times.every((times) => times[at]! > 0))
   return { shown, count: whole.length || passages.length }
 }

@@ -12,7 +12,16 @@ import { seek } from '../segments/postings.ts'
 import { type IndexDeps, SegmentSet } from '../segments/segment-set.ts'
 import type { Language } from '../text/languages.ts'
 import { withStemForms } from '../text/stem-forms.ts'
-import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
+import {
+  allOf,
+  anyOf,
+  applyFilter,
+  type Candidates,
+  hasFilters,
+  outsideDates,
+  removeExcluded,
+  type SearchFilter,
+} from './candidates.ts'
 import { type Ranking, type Scored, scoreConversations, weighMessages } from './conversations.ts'
 import { type Entry, type EntryOptions, entriesOf } from './entries.ts'
 import { match } from './match.ts'
@@ -184,9 +193,12 @@ async function searchMessages(search: Search): Promise<SearchResult> {
 
 async function searchConversations(search: Search, options: EntryOptions): Promise<ConversationResult> {
   const { limit } = options
-  const { entries, complete, listed } = await confirmed(search, async (most) =>
-    entriesOf(await rankConversations(search, await scoreMessages(search)), search.required.length, { ...options, limit: most }),
-  )
+  const { entries, complete, listed } = await confirmed(search, async (most) => {
+    // The dates choose the conversations. One that began before them still has the words of its title and first messages.
+    const scored = await scoreMessages({ ...search, options: { ...search.options, from: undefined, to: undefined } })
+    for (const one of scored) one.outside = await outsideDates(one.segment, one.candidates, search.options)
+    return await entriesOf(await rankConversations(search, scored), search.required.length, { ...options, limit: most })
+  })
   const checked = entries.slice(0, limit + 1)
   const total = search.options.read
     ? complete > 0
