@@ -7,12 +7,9 @@ export type OtherComputer = Output<(typeof computers)['computers.list']>['items'
 /** The account's other computers that share its mailboxes. */
 export const useOtherComputers = (): readonly OtherComputer[] => useRead(computers['computers.list'], {}).data?.items ?? []
 
-/**
- * The number of library parts and files still to copy between this computer and `device`.
- * It is null while unknown, and undefined unless `device` is another computer.
- */
-export const useMissingOn = (device: string): number | null | undefined =>
-  useRead(computers['computers.list'], {}).data?.copies?.find(({ id }) => id === device)?.missing
+/** How much is still to copy between this computer and `device`. Undefined unless `device` is another computer. */
+export const useCopyOn = (device: string) =>
+  useRead(computers['computers.list'], {}).data?.copies?.find(({ id }) => id === device)
 
 /** Keeps those counts current. They change without a notice from the node. */
 export const useWatchComputers = (): void => void useRead(computers['computers.list'], {}, { watch: true })

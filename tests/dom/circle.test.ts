@@ -10,12 +10,31 @@ afterAll(() => Promise.all([ada.close(), bo.close()]))
 const circle = await circleOf(ada, 'Kitchen', [], true)
 for (const text of ['Rye bread #baking', 'Lentil soup #dinner']) await publish(ada, text, { circles: [circle] })
 
+it('offers no filters in a library of two posts', async () => {
+  await openApp(ada, `/circles/${circle}`)
+  await press('Library')
+  await shows('Lentil soup')
+  await loaded()
+  expect(screen.queryAllByRole('combobox')).toEqual([])
+})
+
+it('shows a hashtag once on a card, where it narrows the posts', async () => {
+  await openApp(ada, `/circles/${circle}`)
+  await press('Posts')
+  const tag = await screen.findByRole('link', { name: '#baking' })
+  expect(tag.closest('article')?.textContent.match(/#baking/g)).toHaveLength(1)
+  await user.click(tag)
+  await hides('Lentil soup')
+  await shows('Rye bread')
+})
+
 it('narrows a circle’s library to a topic', async () => {
+  for (const dish of ['Stew', 'Pie', 'Rice', 'Beans']) await publish(ada, `${dish} #dinner`, { circles: [circle] })
   await openApp(ada, `/circles/${circle}`)
   await press('Library')
   await shows('Lentil soup')
   await user.selectOptions(
-    screen.getByRole('combobox', { name: 'Topic' }),
+    await screen.findByRole('combobox', { name: 'Topic' }),
     await screen.findByRole('option', { name: '#baking (1)' }),
   )
   await hides('Lentil soup')

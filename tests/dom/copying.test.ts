@@ -90,6 +90,15 @@ it('stops calling a computer synced when it has missed a change', async () => {
   await shows('Waiting for it to confirm that it has everything')
 })
 
+it('says when a stopped computer last synced, instead of “Synced”', async () => {
+  const { laptop, other } = await pair('Desktop')
+  await openApp(other, '/settings/devices')
+  await showsSynced(other)
+  await laptop.stop()
+  await shows(/Last synced .* Not connected/, await entryOf('Laptop'))
+  expect(document.body.textContent).not.toContain('both computers have everything')
+})
+
 it('counts what a home server lacks, until it says that it has everything', async () => {
   const { laptop, resume } = await serverPair()
   await postPicture(laptop, 20)

@@ -174,3 +174,25 @@ it('shows a guest’s reply under the post', async () => {
   await press('Look for replies')
   await shows(/GuestKim.*<img src=x>/)
 })
+
+it('shows and counts a guest’s reply on the post’s card', async () => {
+  const { id, link } = await hosted()
+  await (await visit(link)).reply({ name: 'Kim', text: 'Which pier?' })
+  await ada.call('web-links.check', { share: id })
+  await openApp(ada, '/feed')
+  const card = (await screen.findByRole('link', { name: /Kim Which pier/ })).closest('article')
+  expect(card?.querySelector('a[title=Reply]')?.textContent).toBe('Reply 1')
+})
+
+it.each([
+  [6, true],
+  [7, false],
+])('says beforehand whether the host ends a link before an expiry in %i days: %s', async (days, isEarlier) => {
+  const policy = { link: true, expires: Date.now() + days * 86_400_000 }
+  const { id } = await ada.call('shares.create', { comment: 'Take the ferry', policy, draft: true })
+  await openApp(ada, `/shares/${id}`)
+  await press(/^(Edit|Review)/)
+  await screen.findByRole('button', { name: 'Copy link' })
+  await loaded()
+  expect(document.body.textContent.includes('so the link ends earlier')).toBe(isEarlier)
+})

@@ -2,6 +2,7 @@
 import { beforeEach, expect, it } from 'vitest'
 import { forTest } from '../kit/cleanup.ts'
 import { fill, openApp, screen, shows, user, within } from '../kit/dom/app.ts'
+import { importTurns } from '../kit/exports/made-chats.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 let node: SocialNode
@@ -80,4 +81,13 @@ it('renders a note’s Markdown without running or loading anything', async () =
   expect(notes.querySelector('strong')?.textContent).toBe('Limes')
   expect(notes.querySelector('a')?.href).toBe('https://example.org/')
   expect(notes.querySelector('img, script, [href^="javascript"]')).toBeNull()
+})
+
+it('says that a note’s conversation is gone after its import was undone', async () => {
+  const id = await importTurns(node, 'Punch', ['Which fruit?', 'Limes.'])
+  await node.call('notes.create', { target: id, text: 'For the punch' })
+  await node.call('imports.undo', { import: (await node.call('imports.list', {})).items[0]?.id ?? '' })
+  await openApp(node, '/notes')
+  await shows('Its conversation is not in your library', await list())
+  expect(within(await list()).queryByRole('link')).toBeNull()
 })

@@ -9,7 +9,7 @@ import { defineCollection, lastWriter } from '../../node-core/base/records/index
 import type { InputOf } from '../../node-core/bin/client/client.ts'
 import { unitAtOffset } from '../../renderer/screens/reader/shared/units.ts'
 import { testFolder } from '../kit/cleanup.ts'
-import { fill, hides, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { fill, hides, loaded, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, follow, publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
@@ -199,4 +199,19 @@ it('gives a chat with a system prompt the same length in the library as in its p
   await expect.poll(imported, { timeout: 30_000 }).toMatchObject({ length: 2 })
   await openApp(bo, `/post/${await share({}, { items: [(await imported()).id] })}`)
   await shows('2 messages')
+})
+
+it('repeats the author’s comment where a post opens at its highlight', async () => {
+  await openApp(bo, `/post/${await share({}, { highlight: 'Twice a day.' })}`)
+  await shows(/ada Look.*Twice a day\./)
+})
+
+it('goes to the passage of a reply that came after the post was last open', async () => {
+  const id = await share()
+  await openApp(bo, `/post/${id}`)
+  await navigate('/notes')
+  const reply = await ada.call('feed.reply', { id, text: 'Roughly', quote: 'Twice a day' })
+  await settled(ada, bo)
+  await navigate(`/post/${id}#${reply.id}`)
+  await expect.poll(() => document.querySelector('article[data-marked=true]')?.textContent).toContain('Twice a day.')
 })

@@ -105,3 +105,14 @@ it('gives the two groups of commands in Ctrl K different headings', async () => 
   await within(await screen.findByRole('group', { name: 'More commands' })).findByRole('option', { name: /^Light theme/ })
   expect(screen.getByRole('group', { name: 'Commands' }).textContent).toContain('Dark theme')
 })
+
+it('opens a standalone note from Ctrl K', async () => {
+  await node.call('notes.create', { text: 'Buy limes' })
+  await node.call('notes.create', { text: 'Call the dentist' })
+  await node.node.idle()
+  await openApp(node, '/import')
+  await user.keyboard('{Control>}k{/Control}')
+  await fill(screen.findByRole('combobox', { name: 'Search or type a command' }), 'limes')
+  await user.click(await screen.findByRole('option', { name: /Buy limes/ }))
+  await shows('Buy limes', await screen.findByRole('listitem', { current: true }))
+})

@@ -28,6 +28,6 @@ it('clips neither the home’s card nor People’s tabs at 390 px', async (conte
   expect(await page.locator('small[data-new]').evaluate(overflow)).toBe(0)
 
   await machine.done(['profile', 'set', '--handle', 'ada'])
-  await page.goto(`${node.origin}/people`)
+  await page.goto(`${node.origin}/people?list=blocked`)
   expect(await page.getByRole('button', { name: 'Blocked' }).locator('..').evaluate(overflow)).toBe(0)
 })

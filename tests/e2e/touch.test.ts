@@ -140,7 +140,7 @@ it('offers Reply, Highlight and Copy for a tapped item of a list', async () => {
   // Toasts stay clear of the reply field.
   await bottomOf(page.locator('[class*="toasts"]')).toBeLessThan(size.height / 2)
   await item.tap()
-  await tap('Highlight', 'menuitem')
+  await tap('Share as highlight', 'menuitem')
   await page.getByRole('dialog').getByText('dusk').first().waitFor()
   await layers().toBe(1)
   await page.goBack()

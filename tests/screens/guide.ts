@@ -30,7 +30,7 @@ export const guideScenes: readonly Scene[] = [
     const devtools = await page.context().newCDPSession(page)
     await devtools.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: 40, y: (box?.y ?? 0) + 10 }] })
     await devtools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })
-    await page.getByRole('menuitem', { name: 'Highlight' }).waitFor()
+    await page.getByRole('menuitem', { name: 'Share as highlight' }).waitFor()
   }),
   talk('guide-link', 'social', 'Why does my loop skip items?', async (page) => {
     await page.getByRole('button', { name: 'Share', exact: true }).first().click()

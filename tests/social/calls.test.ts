@@ -129,6 +129,26 @@ it('does not let a caller accept their own call for the callee', async () => {
   await bo.call('calls.end', { id })
 })
 
+it('lists a call as ringing until it ends', async () => {
+  const latest = async () => (await bo.call('chats.messages', {})).items[0]?.call
+  const id = await ring(ada, bo)
+  await expect.poll(latest).toMatchObject({ outcome: 'unanswered', ringsUntil: expect.any(Number) })
+  await ada.call('calls.end', { id, reason: 'unanswered' })
+  await expect.poll(latest).toEqual({ video: false, outgoing: false, outcome: 'unanswered' })
+})
+
+it('gives a call that was missed while the node was off the time of the call', async () => {
+  await bo.stop()
+  expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, kind: 'video' }))).not.toBe('accepted')
+  const called = Date.now()
+  await bo.start()
+  await settled(ada, bo)
+  const latest = async () => (await bo.call('chats.messages', {})).items[0]
+  await expect.poll(latest).toMatchObject({ call: { video: true, outcome: 'unanswered' } })
+  expect((await latest())?.time).toBeLessThanOrEqual(called)
+  expect((await bo.call('notifications.list', {})).items[0]?.written).toBeLessThanOrEqual(called)
+})
+
 it('shows no missed call from a stranger', async () => {
   await send(bo, cy, missedMessage, { id: newId(), kind: 'video' })
   expect((await cy.call('notifications.list', {})).items.map(({ kind }) => kind)).not.toContain('call')

@@ -69,6 +69,13 @@ function hostedAddress(link: string | null) {
   return address
 }
 
+it('shows a reply on a public page with its passage', async () => {
+  const { id } = await ada.call('shares.create', { items: [conversation], policy: { public: true } })
+  await ada.call('feed.reply', { id, text: 'Even in summer?', quote: 'overnight' })
+  const page = await (await fetch(`${ada.url}/acu/${id}`)).text()
+  expect(page.slice(page.indexOf('<h2>Replies</h2>'))).toMatch(/<blockquote.*overnight.*<\/blockquote>.*Even in summer\?/s)
+})
+
 describe('a hosted link', () => {
   it('opens and takes a reply while its author is off', async () => {
     const { blob } = await ada.client().upload('shares.add-picture', {}, Readable.from([picture]))
@@ -215,6 +222,18 @@ describe('ending a hosted link', () => {
     await expect(visit(link)).rejects.toMatchObject(failWith('not-found'))
     expect(await get(id)).toMatchObject({ link: null, hostedLink: { state: 'ended', deletingFrom: [] } })
     expect(await replies(id)).toEqual([['guest', 'Kim', 'Just in time']])
+  })
+
+  it('marks the replies that came through a link that has ended', async () => {
+    const { id, link } = await hosted()
+    const ended = async () => (await ada.call('web-links.replies', { share: id })).items.map((reply) => reply.ended)
+    await (await visit(link)).reply({ name: 'Kim', text: 'First' })
+    await ada.call('shares.edit', { share: id, comment: 'Changed' })
+    await upload(id)
+    await ada.call('web-links.answer', { share: id, text: 'Second' })
+    expect(await ended()).toEqual([true, undefined])
+    await ada.call('shares.revoke', { share: id })
+    expect(await ended()).toEqual([true, true])
   })
 
   it('keeps the last replies when only a later attempt reaches the host', async () => {

@@ -16,6 +16,8 @@ export interface Connection {
   counts: { clock: VectorClock; lacks: number }[]
   /** `down`: this node syncs with others, and reaches none of them. */
   state: 'up' | 'down' | 'unknown'
+  /** When it last reported, in either direction. 0 if not since this node started. */
+  heard: number
   /** An agent has started it, so it sends and receives no messages. */
   onlySyncs: boolean
 }
@@ -42,6 +44,7 @@ export function createConnections(time: Clock, followed: (account: number) => re
         counts: [caller, ...own.map(({ state }) => state)].flatMap((one) =>
           one?.clock && one.lacks !== undefined ? { clock: one.clock, lacks: one.lacks } : [],
         ),
+        heard: Math.max(caller?.at ?? 0, ...own.map(({ lastSynced }) => lastSynced ?? 0)),
         onlySyncs: syncOnly.get(`${account} ${device}`) === true,
         state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
       }

@@ -45,6 +45,11 @@ export const computers = defineMethods({
           z.object({
             id: computer.shape.id,
             missing: count.nullable().describe('The library parts and files that either side lacks. 0: synced. Null: not known.'),
+            asOf: time
+              .optional()
+              .describe(
+                'Present while it is not connected: when it last reported. `missing` leaves out what it has added since.',
+              ),
           }),
         )
         .optional()

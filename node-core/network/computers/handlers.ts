@@ -30,11 +30,12 @@ export function computerHandlers(
   const { delivery, library, scopes, pairs, preference, home, sending, sendNow, isIncomplete } = deps
 
   /** Mail can be days old, so its count is used only if no connection has given one. */
-  async function countsFrom(account: Did, device: Did): Promise<Connection['counts']> {
-    const { counts } = deps.connectionTo(account, device)
+  async function reportOf(account: Did, device: Did): Promise<{ counts: Connection['counts']; asOf?: number }> {
+    const { counts, state, heard } = deps.connectionTo(account, device)
     const computer = (await delivery.otherComputers(account)).find((one) => one.device === device)
-    const mailed = computer && (await pairs.get(account, computer)).state.heard?.count
-    return counts.length === 0 && mailed ? [mailed] : counts
+    const mail = computer && (await pairs.get(account, computer)).state.heard
+    if (counts.length === 0) return mail?.count ? { counts: [mail.count], asOf: mail.time } : { counts }
+    return state === 'up' || heard === 0 ? { counts } : { counts, asOf: heard }
   }
 
   return {
@@ -44,10 +45,10 @@ export function computerHandlers(
       const own = others.length > 0 ? await deps.log.clock(account) : {}
       const lackingHere = others.length > 0 ? await deps.lacking(accountOf(account).id) : 0
       const copies = await Promise.all(
-        others.map(async ({ device }) => ({
-          id: device,
-          missing: missingOnEither(await countsFrom(account, device), own, lackingHere),
-        })),
+        others.map(async ({ device }) => {
+          const { counts, ...when } = await reportOf(account, device)
+          return { id: device, missing: missingOnEither(counts, own, lackingHere), ...when }
+        }),
       )
       const items = (await delivery.otherComputers(account)).map(async (computer) => {
         const pair = await pairs.get(account, computer)
@@ -58,7 +59,7 @@ export function computerHandlers(
           instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
-          lacks: lackingThere(await countsFrom(account, computer.device), own),
+          lacks: lackingThere((await reportOf(account, computer.device)).counts, own),
           ...((await protectionOf(delivery, pair, clock.now())) === 'lasting' && { lastingKey: true as const }),
           sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }

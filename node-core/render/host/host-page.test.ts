@@ -154,7 +154,7 @@ const pieces = [
 ]
 it('lets no text add markup to the page, or make it load anything', () => {
   const allowed =
-    /^(?:a|b|bdi|blockquote|br|code|details|div|em|h[3-6]|hr|i|img|li|p|pre|small|span|strong|sub|summary|sup|ul|dl|dt|dd)$/
+    /^(?:a|b|bdi|blockquote|br|code|details|div|em|h[3-6]|hr|i|img|li|p|pre|small|span|strong|sub|summary|sup|ul|dl|dt|dd|table|tbody|tr|td)$/
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 8 }), (chosen) => {
       const text = chosen.join('')
@@ -180,4 +180,14 @@ it('lets no text add markup to the page, or make it load anything', () => {
     }),
     { numRuns: 25 },
   )
+})
+
+it('lets a wide flowchart scroll sideways instead of shrinking it to a phone’s width', () => {
+  const scrolls = (steps: number) => {
+    const source = `flowchart LR\n${Array.from({ length: steps }, (_, n) => `s${n}[Step number ${n}]`).join(' --> ')}`
+    const { all, images } = pageOf([unit('artifact', source, { language: 'mermaid' })])
+    expect(images).not.toEqual([])
+    return all.some(({ attribs }) => attribs['class'] === 'table-responsive')
+  }
+  expect([scrolls(1), scrolls(7)]).toEqual([false, true])
 })

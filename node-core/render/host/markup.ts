@@ -38,7 +38,7 @@ const classes: Readonly<Record<string, readonly [tag: string, classes?: string] 
   'v-card-facts': null,
   'v-card-question': ['p', 'fw-bold'],
   'v-display': ['span', 'd-block center-block text-center my-2'],
-  'v-drawing': ['p', 'text-center'],
+  'v-drawing': ['div', 'text-center mb-3'],
   'v-prompt': ['div', 'alert alert-info pb-0 mt-4'],
   'v-note': ['div', 'small'],
   'v-result': ['div', BOX],
@@ -51,6 +51,8 @@ const column = { least: 140, most: 260, perLetter: 10 } as const
 const PAPER = encodeURIComponent('<style>:root{background:#fff}</style>')
 /** In pixels. A narrower image fits anywhere. Bootstrap 3 gives a fitted image a line of its own. */
 const NARROW = 200
+/** A drawing that would have to shrink below this share of its width to fit a phone scrolls sideways instead. */
+const drawing = { leastScale: 0.7, phoneWidth: 320 } as const
 /** A longer list of sources is folded. */
 const OPEN_SOURCES = 8
 
@@ -65,6 +67,10 @@ const folded = (summary: string, inside: string): string =>
 const label = (text: string): string => tag('p', tag('b', escapeForHost(text)), 'small text-uppercase mb-1')
 const startsRightToLeft = (text: string): boolean => /^\P{L}*[\p{sc=Arabic}\p{sc=Hebrew}]/u.test(text.slice(0, 200))
 
+/** An invisible image that keeps a table's cell from getting narrower. */
+const spacer = (width: number): string =>
+  `<img alt="" class="d-block center-block" src="data:image/svg+xml,%3Csvg%20xmlns='http://www.w3.org/2000/svg'%20width='${width}'%20height='1'/%3E">`
+
 function image(element: Element): string {
   const { src = '', alt = '', width } = element.attribs
   const isDrawing = src.startsWith('data:image/svg+xml,')
@@ -72,7 +78,11 @@ function image(element: Element): string {
   if (!isDrawing && (!isPlaceholder(src) || ancestorsOf(element).some(having('v-card-box')))) return ''
   const url = isDrawing ? src.replace('%3E', `%3E${PAPER}`) : src
   const img = `<img class="rounded${Number(width) < NARROW ? '' : ' img-fluid img-responsive'}" alt="${escapeForHost(alt)}" src="${escapeForHost(url)}">`
-  return isDrawing ? img : tag('p', img)
+  if (!isDrawing) return tag('p', img)
+  const least = Math.round(Number(width) * drawing.leastScale)
+  if (least > drawing.phoneWidth && ancestorsOf(element).some(having('v-drawing')))
+    return tag('div', tag('table', tag('tbody', tag('tr', tag('td', img + spacer(least)))), 'mx-auto'), 'table-responsive')
+  return img
 }
 
 function preformatted(element: Element, text: Text): string {
@@ -113,8 +123,7 @@ function cell(element: Element, inside: string): string {
   if (isShort) return tag(element.name, inside, names)
   const words = DomUtils.textContent(element).split(/\s+/, 100)
   const width = Math.min(column.most, Math.max(column.least, ...words.map(({ length }) => length * column.perLetter)))
-  const spacer = `%3Csvg%20xmlns='http://www.w3.org/2000/svg'%20width='${width}'%20height='1'/%3E`
-  return tag(element.name, `${inside}<img alt="" class="d-block center-block" src="data:image/svg+xml,${spacer}">`, names)
+  return tag(element.name, inside + spacer(width), names)
 }
 
 const childrenOf = ({ children }: Element, text: Text, between = ''): string =>

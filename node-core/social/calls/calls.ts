@@ -8,6 +8,7 @@ import {
   type calls,
   type EndReason,
   type IceServer,
+  RING_MS,
   type Signal,
   type SignalEvent,
 } from '../../contract/api/social/calls.ts'
@@ -48,7 +49,7 @@ interface CallsDeps extends AcquaintanceDeps, ViaHomeDeps {
   notifications: Notifications
   presence: PresenceService
   /** Adds the call to the chat's history, or updates it there. */
-  logCall(account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>): void
+  logCall(account: Did, call: { id: string; peer: Did; time?: number }, state: NonNullable<ChatMessage['call']>): void
   iceServers(account: Did): Promise<IceServer[]>
   /** Tries for a while to connect to the other node, if only mail can bring that about. */
   meet(account: Did, peer: Did): Promise<void>
@@ -92,12 +93,13 @@ export function createCalls(
     if (!call || (from !== undefined && call.peer !== from)) throw new VivimError('not-found', 'There is no such call.')
     return call
   }
-  function log(account: Did, call: Omit<Call, 'stage'>, end?: EndReason): void {
+  function log(account: Did, call: Omit<Call, 'stage'> & { time?: number }, end?: EndReason): void {
     const { kind, outgoing, answered } = call
     if (kind === 'file') return
     const outcome = answered ? 'answered' : end === 'declined' ? 'declined' : 'unanswered'
     const length = answered && end ? { seconds: Math.max(0, Math.round((clock.now() - answered) / 1000)) } : {}
-    deps.logCall(account, call, { video: kind === 'video', outgoing, outcome, ...length })
+    const ringing = answered || end ? {} : { ringsUntil: clock.now() + RING_MS }
+    deps.logCall(account, call, { video: kind === 'video', outgoing, outcome, ...length, ...ringing })
   }
   async function activate(account: Did, ringing: Call): Promise<Call> {
     const call = { ...ringing, answered: clock.now() }
@@ -108,7 +110,8 @@ export function createCalls(
   async function finish(account: Did, call: Omit<Call, 'stage'>, end: EndReason): Promise<boolean> {
     const first = await store.advance(account, call, 'ended')
     if (first) await emit(account, call, { end })
-    if (first && (call.answered || end === 'declined')) log(account, call, end)
+    // A muted person's call is not listed.
+    if (first && (call.outgoing || call.answered || !(await people.isHidden(account, call.peer)))) log(account, call, end)
     return first
   }
   /** Ends the call if the other node does not take an offer or answer. */
@@ -147,12 +150,12 @@ export function createCalls(
     const message = { ...missedMessage, optional: !(await delivery.contact(account, peer))?.periods }
     await records(account).update((batch) => delivery.send(batch, account, message, { id, kind }, [peer]))
   }
-  delivery.on(missedMessage, async ({ account, from, body }) => {
+  delivery.on(missedMessage, async ({ account, from, time, body }) => {
     if (!isDid(from) || !(await mayRing(account, from)) || (await people.isHidden(account, from))) return
     if ((await store.get(account, body.id)) || !mayOffer(account, from)) return
     const call = { ...body, peer: from, outgoing: false }
-    await notifications.notify(account, noticeOf(call))
-    log(account, call)
+    await notifications.notify(account, { ...noticeOf(call), written: time })
+    log(account, { ...call, time }, 'unanswered')
   })
 
   delivery.answer(answerRequest, async ({ account, from, body: { id, sdp, proof } }) => {

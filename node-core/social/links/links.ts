@@ -26,7 +26,14 @@ type Extended = 'shares.edit' | 'shares.follow' | 'shares.revoke' | 'shares.upda
 
 function factsOf({ url, replies, lifetimes, formatter }: HostOffer): Omit<LinkHost, 'viewer'> {
   const longest = lifetimes.at(-1)?.ms ?? Infinity
-  return { url, replies, lifetime: longest < Infinity ? longest : null, ...(formatter !== 'markdown' && { plainText: true }) }
+  const limited = lifetimes.map(({ ms }) => ms).filter(Number.isFinite)
+  return {
+    url,
+    replies,
+    lifetime: longest < Infinity ? longest : null,
+    lifetimes: limited,
+    ...(formatter !== 'markdown' && { plainText: true }),
+  }
 }
 
 /** Calls that contact a host, for one account. Deleting is never limited. */
@@ -178,8 +185,13 @@ export function createLinks(
         return await viewOf(id, call)
       },
       async 'web-links.replies'({ share }, { account }) {
-        const { mayAnswer } = await find(account, share, true)
-        return { items: await guests.list(account, share), next: null, mayAnswer }
+        const { share: linked, live, isHosted, mayAnswer } = await find(account, share, true)
+        const thread = live ? keyOf(live) : !isHosted && hasThread(linked) ? ownThreadOf(linked) : undefined
+        const shown = new Set((thread ? await guests.list(account, thread) : []).map(({ id }) => id))
+        const items = (await guests.list(account, share)).map((one) =>
+          shown.has(one.id) ? one : { ...one, ended: true as const },
+        )
+        return { items, next: null, mayAnswer }
       },
       async 'web-links.answer'({ share: id, text }, { account }) {
         const { share, live, mayAnswer } = await find(account, id)

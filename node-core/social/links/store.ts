@@ -54,7 +54,13 @@ export const chosenHost = defineCollection({
   subject: 'account',
   merge: lastWriter,
   schema: z
-    .object({ url: z.string(), replies: z.boolean(), lifetime: count.nullable(), plainText: z.boolean().optional() })
+    .object({
+      url: z.string(),
+      replies: z.boolean(),
+      lifetime: count.nullable(),
+      lifetimes: z.array(count).optional(),
+      plainText: z.boolean().optional(),
+    })
     .nullable(),
   repeated: false,
 })

@@ -2,13 +2,13 @@
 import type { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { webLinks } from '../../contract/api/social/web-links.ts'
-import { MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { siteInviteLink } from '../../contract/site.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { parseHost } from '../../contract/social/links/address.ts'
 import { newSecret } from '../../contract/social/links/cipher.ts'
+import { latestEnd } from '../../contract/social/links/lifetime.ts'
 import { newAuthorKeys } from '../../contract/social/links/replies.ts'
 import { encryptUpload } from '../../contract/social/links/upload.ts'
 import type { LinkedShare } from '../sharing/index.ts'
@@ -20,8 +20,6 @@ import type { Watcher } from './watcher.ts'
 
 type Request = z.output<(typeof webLinks)['web-links.upload']['input']>
 
-/** “In 7 days” was counted from before the preview, so a week from the upload may end this much later. */
-const slackFor = (lifetime: number): number => Math.min(10 * MINUTE, lifetime / 20)
 const dateOf = (time: number): string => `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
 export async function uploadShare(
@@ -54,7 +52,7 @@ export async function uploadShare(
 
   const offer = await hosts.offerOf(address)
   const asked = share.expires
-  const latest = asked === null ? Infinity : asked + slackFor(asked - clock.now())
+  const latest = latestEnd(asked, clock.now())
   const lifetime = offer.lifetimes.findLast(({ ms }) => clock.now() + ms <= latest)
   if (!lifetime) throw new VivimError('link-host-expiry', 'It offers no lifetime that is short enough. Nothing was uploaded.')
 

@@ -8,13 +8,18 @@ import { directChat } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { directId, messageId } from './wire.ts'
 
-export type LogCall = (account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>) => void
+/** `time` is for a call that the node learns of later. */
+export type LogCall = (
+  account: Did,
+  call: { id: string; peer: Did; time?: number },
+  state: NonNullable<ChatMessage['call']>,
+) => void
 
 /** The returned function does not wait for the write. Writes for one chat keep their order. */
 export function createCallLog({ context, people }: MessagesDeps, history: History, withChatLock: WithChatLock): LogCall {
   const tasks = context.scheduler.scope('recording a call')
   let count = 0
-  return (account, { id: callId, peer }, call) => {
+  return (account, { id: callId, peer, time: called = Infinity }, call) => {
     const chat = directId(account, peer)
     const from = call.outgoing ? account : peer
     // No message has this id, because a message's key is shorter.
@@ -26,7 +31,8 @@ export function createCallLog({ context, people }: MessagesDeps, history: Histor
       if (before) turn.writes.push((batch) => history.replace(batch, { ...before, call }))
       else {
         const place = await history.next(account, turn.chat)
-        turn.messages.push({ ...place, id, chat, from, key: '', text: '', files: [], event: 'call', call })
+        const time = Math.min(place.time, called)
+        turn.messages.push({ ...place, time, id, chat, from, key: '', text: '', files: [], event: 'call', call })
       }
     }
     async function create() {

@@ -4,7 +4,9 @@ import { Link, useLocation } from 'wouter'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { webLinks } from '../../../node-core/contract/api/social/web-links.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
+import { foldTag } from '../../../node-core/contract/social/post-text.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/social.ts'
@@ -21,6 +23,9 @@ import { PostMenu } from './post-menu.tsx'
 import { SeenMark } from './seen-mark.tsx'
 import { ShareButton } from './share-button.tsx'
 import { ShareState } from './share-state.tsx'
+
+/** The start of a hashtag's link, whose press the card handles itself. */
+const TAG_LINK = '#tag='
 
 /** The layout of a post or reply: the avatar beside a line of facts and the content. */
 export function Entry({ author, facts, children }: { author: Person; facts: ReactNode; children: ReactNode }) {
@@ -103,7 +108,13 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
   const text = useText()
   const [, navigate] = useLocation()
   const { id } = post
-  function open({ target, currentTarget }: MouseEvent<HTMLElement>): void {
+  function open(event: MouseEvent<HTMLElement>): void {
+    const { target, currentTarget } = event
+    const tag = target instanceof Element && target.closest(`a[href^="${TAG_LINK}"]`)?.textContent.slice(1)
+    if (tag) {
+      event.preventDefault()
+      onTag?.(foldTag(tag))
+    }
     const isPlain = target instanceof Element && currentTarget.contains(target) && !target.closest('a, button')
     if (isPlain && !children && getSelection()?.isCollapsed !== false) navigate(`/post/${id}`)
   }
@@ -121,7 +132,7 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
       <Attributed post={post}>
         {children ?? (
           <PostMentions post={id}>
-            <PostExcerpt post={post} />
+            <PostExcerpt post={post} hashtags={onTag && TAG_LINK} />
           </PostMentions>
         )}
         {!children && post.unread && (
@@ -130,7 +141,8 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
           </Link>
         )}
         {!children && post.lastReply && <LastReply post={post} reply={post.lastReply} />}
-        <Actions post={post} onTag={onTag} />
+        {!children && !post.lastReply && <LastGuestReply post={post} />}
+        <Actions post={post} />
       </Attributed>
       {onTag && post.circle && <SeenMark post={post} inCard />}
     </article>
@@ -156,27 +168,54 @@ function LastReply({ post, reply }: { post: FeedItem; reply: NonNullable<FeedIte
   )
 }
 
+/** One query serves every card, so it has only the newest shares. */
+const useRecentShare = ({ id, own }: FeedItem) =>
+  useRead(shares['shares.list'], { limit: 30 }, { enabled: own }).data?.items.find((one) => one.id === id)
+
+/** The replies that came through an own post's link. */
+function useGuestReplies(post: FeedItem) {
+  const hasLink = useRecentShare(post)?.policy.link ?? post.audience === 'link'
+  return useRead(webLinks['web-links.replies'], { share: post.id }, { enabled: post.own && hasLink }).data?.items ?? []
+}
+
+function LastGuestReply({ post }: { post: FeedItem }) {
+  const text = useText()
+  const reply = useGuestReplies(post).findLast(({ by }) => by === 'guest')
+  if (!reply) return null
+  return (
+    <Link href={`/post/${post.id}`} className={css.lastReply}>
+      <span className={css.guest}>{text('links.by.guest')}</span>
+      <span className={css.comment} dir="auto">
+        <b>{reply.name}</b> {reply.text}
+      </span>
+      <span className={css.note}>
+        <TimeAgo time={reply.time} />
+      </span>
+    </Link>
+  )
+}
+
 /** A post stores the name that its circle had. That name is shown only once the user is no longer in the circle. */
 function CircleName({ id, name }: { id: string; name: string }) {
   return useRead(circles['circles.list'], { limit: 200 }).data?.items.find((one) => one.id === id)?.name ?? name
 }
 
 interface ActionsProps extends Pick<Props, 'post'> {
-  onTag?: Props['onTag']
   /** In the reader, which shows the replies without leaving the text. */
   replies?: { isOpen: boolean; toggle(): void }
 }
 
-export function Actions({ post, onTag, replies }: ActionsProps) {
+export function Actions({ post, replies }: ActionsProps) {
   const text = useText()
   const { id, permissions, saved, own } = post
+  const guests = useGuestReplies(post).length
   const reply = {
     className: css.action,
     title: text('social.action.comment'),
     children: (
       <>
         <MessageCircle size={16} aria-hidden />
-        <Counted label={text('social.action.comment')} count={post.replies} />
+        <Counted label={text('social.action.comment')} count={post.replies + guests} />
       </>
     ),
   }
@@ -199,25 +238,18 @@ export function Actions({ post, onTag, replies }: ActionsProps) {
       {!saved && permissions.save && !own && <SaveButton id={id} />}
       {permissions.save && !own && !post.limited && (post.highlight || !!post.extent?.units) && <ContinueButton id={id} isPost />}
       <span className={css.end}>
-        {onTag &&
-          post.tags.slice(0, own ? 1 : 2).map((tag) => (
-            <button key={tag} type="button" className={css.tag} dir="auto" onClick={() => onTag(tag)}>
-              #{tag}
-            </button>
-          ))}
-        {own && <OwnState id={id} />}
+        {own && <OwnState post={post} />}
         <PostMenu post={post} />
       </span>
     </div>
   )
 }
 
-/** One query serves every card, so only the newest shares show their state. */
-function OwnState({ id }: { id: string }) {
+function OwnState({ post }: { post: FeedItem }) {
   const text = useText()
-  const share = useRead(shares['shares.list'], { limit: 30 }).data?.items.find((one) => one.id === id)
+  const share = useRecentShare(post)
   return (
-    <Link href={`/shares/${id}`} className={css.action} title={text('social.manage')}>
+    <Link href={`/shares/${post.id}`} className={css.action} title={text('social.manage')}>
       {share ? <ShareState share={share} /> : text('social.manage')}
     </Link>
   )

@@ -9,8 +9,8 @@ import { LinkedCard } from './linked-card.tsx'
 import css from './post.module.css'
 import { useShareFiles } from './share-card.tsx'
 
-/** The short form of a post: its card, the post that it quotes, and its first pictures. */
-export function PostExcerpt({ post }: { post: FeedItem }) {
+/** The short form of a post: its card, the post that it quotes, and its first pictures. Hashtags link to `hashtags` followed by the tag. */
+export function PostExcerpt({ post, hashtags }: { post: FeedItem; hashtags?: string | undefined }) {
   const text = useText()
   const { id, content, updated, truncated } = post
   const card = useMemo(() => cardOf(post), [post])
@@ -24,7 +24,12 @@ export function PostExcerpt({ post }: { post: FeedItem }) {
   const others = hasConversation ? 0 : attachments.length - pictures.length
   return (
     <>
-      <LinkedCard card={card} to={path} media={cardMedia({ card, attachments, post: { post: id }, ...files })}>
+      <LinkedCard
+        card={card}
+        to={path}
+        hashtags={hashtags}
+        media={cardMedia({ card, attachments, post: { post: id }, ...files })}
+      >
         {truncated && !hasConversation && <Link href={path}>{text('social.open')}</Link>}
         {quote && (
           <blockquote className={css.attached}>

@@ -8,7 +8,7 @@ import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import type { Client } from '../../client.ts'
-import { usePages } from '../api.ts'
+import { usePages, useRead } from '../api.ts'
 
 export type Note = Output<(typeof notes)['notes.get']>
 /** Anything that can have notes and tags. */
@@ -28,6 +28,12 @@ export const useNotes = (conversation: ConversationId) => useQuery(notesOptions(
 
 /** All notes, paginated, most recently changed first. */
 export const useAllNotes = () => usePages(notes['notes.list'], {})
+
+/** One note. Undefined while it loads, and once it is deleted. */
+export function useNote(id: NoteId | undefined): Note | undefined {
+  const { data, error } = useRead(notes['notes.get'], { note: id as NoteId }, { enabled: id !== undefined })
+  return isVivimError(error, 'not-found') ? undefined : data
+}
 
 /**
  * Creates or updates a note. Updates send the base revision so concurrent edits merge. `conversation` selects the cached

@@ -153,7 +153,7 @@ function ChatRow({ chat, current, large }: { chat: Chat; current: boolean; large
           <i>{text('chat.typing')}</i>
         </RowLine>
       ) : last?.event ? (
-        <RowLine>{eventText(last, last.event, text)}</RowLine>
+        <RowLine>{eventText(last, last.event, text, now)}</RowLine>
       ) : (
         <RowLine
           label={

@@ -15,6 +15,7 @@ import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { useAction, useRead } from '../../queries/social.ts'
+import own from './circle.module.css'
 import { CirclePosts } from './circle-posts.tsx'
 import { InviteButton } from './invite.tsx'
 
@@ -50,7 +51,7 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
     <>
-      <header className={css.hero}>
+      <header className={`${css.hero} ${own.head}`}>
         <Monogram id={id} name={name} size="large" square />
         <div>
           <h1 dir="auto">{name}</h1>
@@ -67,7 +68,12 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
         </span>
       </header>
       <div className={css.row}>
-        {description && <p dir="auto">{description}</p>}
+        {description && (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a phone, so the keyboard must reach it.
+          <p className={own.description} dir="auto" tabIndex={0}>
+            {description}
+          </p>
+        )}
         <span className={css.faces}>
           {members.slice(0, MAX_FACES).map(({ person }) => (
             <Avatar key={person.id} person={person} size="small" />

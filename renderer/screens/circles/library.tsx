@@ -20,6 +20,8 @@ type Option = readonly [value: string, name: string]
 
 /** A search that is filtered or sorted needs more than its best hits. */
 const hitLimits = { plain: 30, refined: 200 }
+/** Fewer posts than this fit on the screen, and need no filters. */
+const MIN_FILTERED = 6
 /** Hits below this part of the best score are listed apart, so that likes do not lift a passing mention above an answer. */
 const CLOSE_MATCH = 0.7
 
@@ -46,35 +48,28 @@ export function CircleLibrary({ circle, empty, stream }: { circle: string; empty
       onChange={({ target }) => choose({ ...chosen, [field]: target.value || undefined })}
     />
   )
+  const hasEnough = (total ?? 0) >= MIN_FILTERED
+  /** A filter is offered if one of its values would leave out a post. */
+  const filter = <T extends { count: number }>(
+    field: 'tag' | 'person' | 'assistant' | 'made',
+    values: readonly T[],
+    optionOf: (value: T) => Option,
+  ) =>
+    (chosen[field] !== undefined || (hasEnough && values.some(({ count }) => count !== total))) &&
+    select(field, text(`circles.all.${field}`), values.map(optionOf))
   const query = { ...chosen, circle }
   const newest: Option[] = q ? [['newest', text('circles.order.newest')]] : []
   const filters = (
     <>
-      {select(
-        'tag',
-        text('circles.all.tag'),
-        topics.map(({ name, count }) => [name, `#${name} (${count})`]),
-      )}
-      {select(
-        'person',
-        text('circles.all.person'),
-        people.map(({ person, count }) => [person.id, `${person.name} (${count})`]),
-      )}
-      {select(
-        'assistant',
-        text('circles.all.assistant'),
-        assistants.map(({ name, count }) => [name, `${name} (${count})`]),
-      )}
-      {made.length > 0 &&
-        select(
-          'made',
-          text('circles.all.made'),
-          made.map(({ name, count }) => [name, `${text(`library.made.${name}`)} (${count})`]),
-        )}
-      {select('order', text(q ? 'circles.order.rank' : 'circles.order.newest'), [
-        ...newest,
-        ['likes', text('circles.order.likes')],
-      ])}
+      {filter('tag', topics, ({ name, count }) => [name, `#${name} (${count})`])}
+      {filter('person', people, ({ person, count }) => [person.id, `${person.name} (${count})`])}
+      {filter('assistant', assistants, ({ name, count }) => [name, `${name} (${count})`])}
+      {filter('made', made, ({ name, count }) => [name, `${text(`library.made.${name}`)} (${count})`])}
+      {(hasEnough || q !== '' || chosen.order) &&
+        select('order', text(q ? 'circles.order.rank' : 'circles.order.newest'), [
+          ...newest,
+          ['likes', text('circles.order.likes')],
+        ])}
     </>
   )
   return (
@@ -90,7 +85,7 @@ export function CircleLibrary({ circle, empty, stream }: { circle: string; empty
           value={words}
           onChange={({ target }) => setWords(target.value)}
         />
-        {(q !== '' || (isList && total !== 0)) && filters}
+        {isList && filters}
       </div>
       {q ? (
         <Found q={q} query={query} limit={hitLimits[Object.values(chosen).some(Boolean) ? 'refined' : 'plain']} />

@@ -108,7 +108,8 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
       highlight={post.highlight}
       length={missing ? extent?.messages : countMessages(content.units)}
       parent="/feed"
-      goal={replies.find((reply) => reply.id === target)?.passage?.unit ?? unread?.unit}
+      linked={replies.find((reply) => reply.id === target)?.passage?.unit}
+      goal={unread?.unit}
       kept={missing ? undefined : kept}
       store={isCurrent ? store : undefined}
       file={filesOf(content, loadFile)}

@@ -50,6 +50,7 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
             <li>{text('imports.undo.hidden')}</li>
             <li>{text('imports.undo.erased')}</li>
             <li>{text('imports.undo.stays')}</li>
+            <li>{text('imports.undo.notes')}</li>
             <li>{text('imports.undo.again')}</li>
           </ul>
           {undo.error && <ErrorNotice error={undo.error} />}

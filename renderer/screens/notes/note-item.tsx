@@ -2,6 +2,7 @@ import { Pencil, Trash2 } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { type ConversationId, unitPattern } from '../../../node-core/contract/ids.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -20,7 +21,7 @@ import css from './notes.module.css'
 const hour = 3_600_000
 
 /** A note with its target and actions. */
-export function NoteItem({ note }: { note: Note }) {
+export function NoteItem({ note, isFound }: { note: Note; isFound: boolean }) {
   const text = useText()
   const intl = useIntl()
   const now = useNow(hour)
@@ -35,7 +36,7 @@ export function NoteItem({ note }: { note: Note }) {
     if (returns) requestAnimationFrame(() => edit.current?.focus())
   }
   return (
-    <li className={css.note}>
+    <li className={css.note} aria-current={isFound || undefined}>
       {editing ? (
         <NoteEditor note={note} close={close} announce={(words) => toast({ words })} />
       ) : (
@@ -77,12 +78,14 @@ export function NoteItem({ note }: { note: Note }) {
 /** Links to the note's target. */
 function About({ target }: { target: Target }) {
   const conversation = target.split('-')[0] as ConversationId
-  const { data } = useSummary(conversation)
+  const text = useText()
+  const { data, error } = useSummary(conversation)
   const title = useTitle(conversation, data?.title)
   const unit = target === conversation ? undefined : unitPattern.test(target) ? target : `${target}-0`
+  if (isVivimError(error, 'not-found')) return <span>{text('notes.orphaned')}</span>
   return (
     <Link href={unit ? `/c/${conversation}?unit=${unit}` : `/c/${conversation}`} dir="auto">
-      {title}
+      {data ? title : text('notes.conversation')}
     </Link>
   )
 }

@@ -13,7 +13,7 @@ import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { useContactsApply, useFollowersApply } from '../../queries/applies.ts'
 import { isFriend } from '../../queries/contacts.ts'
-import { usePages, useProfile } from '../../queries/social.ts'
+import { usePages, useProfile, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { WaitingInvites } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
@@ -34,6 +34,12 @@ function usePeople(relation: (typeof relations)[number]) {
     if (readSoFar) readMore()
   }, [readSoFar])
   return friends ? { ...pages, items: friends } : pages
+}
+
+/** True after a failed read too, so that the tab can show the error. */
+function useHasAny(relation: 'muted' | 'blocked'): boolean {
+  const { data, isError } = useRead(people['people.list'], { relation, limit: 1 })
+  return Boolean(data?.items.length) || isError
 }
 
 export default function PeopleScreen() {
@@ -58,7 +64,8 @@ function Overview() {
   const counts: Partial<Record<typeof relation, number>> = profile ?? {}
   const hasContacts = useContactsApply()
   const hasFollowers = useFollowersApply()
-  const applies = { friends: true, following: hasContacts || hasFollowers, followers: hasFollowers, muted: true, blocked: true }
+  const has = { muted: useHasAny('muted'), blocked: useHasAny('blocked') }
+  const applies = { friends: true, following: hasContacts || hasFollowers, followers: hasFollowers, ...has }
   const isContact = relation !== 'muted' && relation !== 'blocked'
   // An invite link can be what opens a new installation.
   if (invite && own && !profile) return <Redirect to={`/welcome?${new URLSearchParams({ invite })}`} replace />

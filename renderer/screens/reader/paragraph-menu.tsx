@@ -1,6 +1,6 @@
 /** Selecting text with a finger is fiddly, so a tap on a paragraph opens a menu for all of it. */
 import { MenuProvider } from '@ariakit/react'
-import { Copy, Highlighter } from 'lucide-react'
+import { Copy, Share2 } from 'lucide-react'
 import { lazy, type RefObject, Suspense, useEffect, useState } from 'react'
 import { MAX_HIGHLIGHT_INPUT, type ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { asWritten } from '../../../node-core/text/passages.ts'
@@ -103,7 +103,11 @@ export function ParagraphMenu(props: {
         groups={[
           [
             ...props.actions(paragraph),
-            source !== undefined && { name: text('reader.paragraph.highlight'), icon: Highlighter, act: share },
+            source !== undefined && {
+              name: text(source.quote ? 'social.action.quote' : 'reader.share.highlight'),
+              icon: Share2,
+              act: share,
+            },
             { name: text('reader.chosen.copy'), icon: Copy, act: copy },
           ],
         ]}

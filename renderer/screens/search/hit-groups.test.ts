@@ -30,6 +30,6 @@ describe('search results', () => {
     const message = hit('a', 'message', { unit: 'a1.0' as UnitId })
     expect(addressOf(message.conversation, message)).toBe('/c/a?unit=a1.0')
     expect(addressOf(message.conversation, undefined)).toBe('/c/a')
-    expect(addressOf(null, hit(null, 'note'))).toBeUndefined()
+    expect(addressOf(null, hit(null, 'note', { note: 'n' as NoteId }))).toBe('/notes?note=n')
   })
 })

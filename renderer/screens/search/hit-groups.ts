@@ -50,9 +50,9 @@ export function groupHits(hits: readonly Hit[]): HitGroup[] {
 /** The key of a non-title hit. */
 export const keyOf = ({ message, note, unit }: Hit): string => message ?? note ?? unit ?? ''
 
-/** A hit's URL. Undefined for standalone notes, which have no page. */
-export function addressOf(conversation: Hit['conversation'], hit: Hit | undefined): string | undefined {
-  if (!conversation) return hit?.social && socialAddressOf(hit.social)
+/** A hit's URL. */
+export function addressOf(conversation: Hit['conversation'], hit: Hit | undefined): string {
+  if (!conversation) return hit?.social ? socialAddressOf(hit.social) : `/notes?note=${hit?.note ?? ''}`
   return hit?.unit ? `/c/${conversation.id}?unit=${encodeURIComponent(hit.unit)}` : `/c/${conversation.id}`
 }
 

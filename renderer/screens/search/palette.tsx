@@ -86,9 +86,8 @@ export default function Palette({ close }: { close: () => void }) {
   const meaning = useByMeaning({ q: typed && asked, ...byConversation, in: 'all' }, rested === asked, byWords, maxResults)
   // Conversations that lack a word come after the posts and commands that have them all.
   const isNearest = hits.data?.pages[0]?.nearest === true
-  const groupsOf = (some: readonly Hit[]) => groupHits(some).filter(({ conversation, social }) => conversation ?? social)
-  const exact = isNearest ? [] : groupsOf(meaning.first)
-  const loose = groupsOf([...(isNearest ? meaning.first : []), ...meaning.rest]).slice(0, maxResults)
+  const exact = isNearest ? [] : groupHits(meaning.first)
+  const loose = groupHits([...(isNearest ? meaning.first : []), ...meaning.rest]).slice(0, maxResults)
   const commands = usePaletteCommands()
   const { named, others } = useMemo(() => matchCommands(commands, typed), [commands, typed])
   const socialFound =
@@ -117,7 +116,7 @@ export default function Palette({ close }: { close: () => void }) {
   }
   const openFound = ({ conversation, hits: [hit] }: HitGroup) => {
     rememberSearch(typed)
-    leaveTo(addressOf(conversation, hit) ?? '/', { kind: 'search', input: { q: asked, order: 'rank', ...byConversation } })
+    leaveTo(addressOf(conversation, hit), { kind: 'search', input: { q: asked, order: 'rank', ...byConversation } })
   }
   const openSocial = (social: SocialHit) => {
     rememberSearch(typed)
@@ -330,7 +329,11 @@ function FoundItem({ found: { conversation, title, hits, also, time, meaning, so
   const name = title ? (
     <Highlighted {...shownMarkedTitle(title)} />
   ) : (
-    shownTitle(conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
+    shownTitle(
+      conversation?.title ??
+        social?.title ??
+        text(social ? 'search.kind.post' : conversation ? 'library.untitled' : 'search.note-alone'),
+    )
   )
   return (
     <Item icon={MessageSquareText} act={open} name={name} facts={facts}>

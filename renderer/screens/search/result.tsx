@@ -42,8 +42,6 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
     }),
     [line, now, isPartial, expanded, text, intl],
   )
-  // Standalone notes have no page to link to.
-  const href = addressOf(found.conversation, hit)
   return (
     <article data-first={first || undefined}>
       <Row
@@ -52,7 +50,8 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
         data-line={at}
         tabIndex={active ? 0 : -1}
         onFocus={onFocus}
-        {...(href && { href, onClick: opened })}
+        href={addressOf(found.conversation, hit)}
+        onClick={opened}
         {...content}
       />
       {first && more > 0 && (

@@ -107,6 +107,7 @@ export const notes = defineMethods({
   },
   'notes.get': {
     http: 'GET /api/v1/notes/{note}',
+    shows: ['library'],
     summary: 'One note.',
     kind: 'json',
     callers: 'session',

@@ -20,6 +20,7 @@ export const chatCall = z.object({
   video: z.boolean(),
   outgoing: z.boolean(),
   outcome: z.enum(['unanswered', 'declined', 'answered']),
+  ringsUntil: time.optional().describe('Before this time, an unanswered call is still ringing. Absent once it has ended.'),
   seconds: count.optional().describe('The length of an answered call, once it has ended.'),
 })
 /** An empty string removes the reaction. */

@@ -20,6 +20,7 @@ const hostFacts = z.object({
   url: z.string(),
   replies: z.boolean().describe('Whether it had discussions when it was chosen.'),
   lifetime: count.nullable().describe('The longest that it offered to keep an upload, in milliseconds. Null: without limit.'),
+  lifetimes: z.array(count).optional().describe('The limited ones, shortest first. Absent for a host that 0.9.0 chose.'),
   plainText: z.boolean().optional().describe('True if its page formats nothing.'),
   viewer: z.string().describe('The server whose page opens the links, and which could alter that page to read their keys.'),
 })
@@ -99,7 +100,9 @@ export const webLinks = defineMethods({
     shows: ['named post'],
     summary: 'Lists the replies that have come through a share’s links, and your answers, oldest first. Contacts no host.',
     input: z.strictObject({ share: postId }),
-    output: pageOf(guestReply).extend({ mayAnswer: z.boolean() }),
+    output: pageOf(
+      guestReply.extend({ ended: z.literal(true).optional().describe('It came through a link that no longer opens.') }),
+    ).extend({ mayAnswer: z.boolean() }),
     errors: ['not-found'],
   },
   'web-links.answer': {

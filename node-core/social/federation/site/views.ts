@@ -28,12 +28,18 @@ export async function wholePostView(deps: BridgeDeps, author: Author, post: Stor
 
 export async function threadOf({ feed }: BridgeDeps, { account, view }: Author, id: string): Promise<ThreadView> {
   const thread = await feed.publicThread(account, id)
-  const replies = thread.replies.slice(0, MAX_REPLIES).map(({ author, own, text, warning, published }) => ({
-    author: own ? view : { name: author.name, address: author.handle },
-    text: warning ? `Content warning: ${warning}` : text,
-    published,
-  }))
-  return { ...thread, replies }
+  const replies = thread.replies.slice(0, MAX_REPLIES).map(async ({ id, author, own, text, warning, published, passage }) => {
+    const body = passage && (await feed.reply(account, id))
+    const quotation = body && (await feed.quotation(account, body))
+    // The post's warning covers its passages too.
+    const shown = quotation && !quotation.warning ? `${quotation.text}\n\n${text}` : text
+    return {
+      author: own ? view : { name: author.name, address: author.handle },
+      text: warning ? `Content warning: ${warning}` : shown,
+      published,
+    }
+  })
+  return { ...thread, replies: await Promise.all(replies) }
 }
 
 export async function avatarOf({ context }: BridgeDeps, { account, profile }: Author, version: string | undefined) {

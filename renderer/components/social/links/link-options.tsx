@@ -1,6 +1,11 @@
 /** The share dialog's part for a link: where it is kept, and whether readers may reply. */
+
+import { useIntl } from 'react-intl'
 import type { PolicyInput, Share } from '../../../../node-core/contract/api/social/shares.ts'
-import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
+import { type LinkHost, webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
+import { MINUTE } from '../../../../node-core/contract/durations.ts'
+import { latestEnd } from '../../../../node-core/contract/social/links/lifetime.ts'
+import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import type { Client } from '../../../client.ts'
 import { useSuggestion } from '../../../queries/host-suggestion.ts'
@@ -12,6 +17,9 @@ import { Checkbox, Fold } from '../controls.tsx'
 import { GetAddress, NeedsAddress } from '../share-link.tsx'
 import { ChosenHost, HostChooser, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
+
+/** A link that lasts this part of the time until its share expires needs no warning. */
+const NEARLY_ALL = 0.95
 
 /** What became of a new link, for the dialog's last step. */
 export interface LinkOutcome {
@@ -60,6 +68,7 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
     usesHost,
     /** Present while the user has chosen no host. Pressing the dialog's button, which names the host, agrees to it. */
     suggestion: needsHost && fitsHost ? suggestion : undefined,
+    expires: policy.expires,
     hostName: hostUrl && nameOfHost(hostUrl),
     isBlocked: (isWanted && host === undefined) || (Boolean(policy.link) && !opens),
     /** Whether the dialog's button ends with a link on the clipboard. */
@@ -118,11 +127,34 @@ export function LinkOptions({ plan, isLink, replies, setReplies }: Props) {
         </Notice>
       )}
       {usesHost && isNew && host && !suggestion && <ChosenHost host={host} />}
+      {usesHost && host && plan.expires && <ShorterLifetime host={host} expires={plan.expires} />}
       {usesHost && !isNew && <NewLinkNotice />}
       {(isLink || usesHost) && !(usesHost && isNew && !host?.replies) && (
         <Checkbox label={text('links.replies.allow')} checked={replies} onChange={({ target }) => setReplies(target.checked)} />
       )}
     </>
+  )
+}
+
+/** Warns if the host has no lifetime that lasts until the share's expiry. */
+function ShorterLifetime({ host: { url, lifetimes }, expires }: { host: LinkHost; expires: number }) {
+  const text = useText()
+  const { formatDate } = useIntl()
+  const now = useNow(MINUTE)
+  const lifetime = lifetimes?.findLast((ms) => now + ms <= latestEnd(expires, now))
+  if (lifetime !== undefined && lifetime >= (expires - now) * NEARLY_ALL) return null
+  const host = nameOfHost(url)
+  return (
+    <Notice kind="warning">
+      <p role="status">
+        {lifetime === undefined
+          ? text(lifetimes ? 'links.lifetime.none' : 'links.lifetime.unknown', { host })
+          : text('links.lifetime.shorter', {
+              host,
+              date: formatDate(now + lifetime, { dateStyle: 'medium', timeStyle: 'short' }),
+            })}
+      </p>
+    </Notice>
   )
 }
 

@@ -15,10 +15,8 @@ export function HomeStrip() {
   return (
     <div className={css.strip}>
       <Link href="/overview">
-        <small data-new={hasNews || undefined}>
-          {text(hasNews ? 'library.home.new.short' : isStale ? 'library.home.stale' : 'library.home.parts')}
-        </small>
-        <span className={css.title}>{text('library.home')}</span>
+        <small data-new={hasNews || undefined}>{text(hasNews ? 'library.home.new.short' : 'library.home')}</small>
+        <span className={css.title}>{text(isStale ? 'library.home.stale' : 'library.home.parts')}</span>
       </Link>
       {last && (
         <Link href={`/c/${last.conversation}`}>

@@ -22,6 +22,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { useBackCloses } from '../../../app/layers.ts'
 import { IconButton } from '../../../components/button.tsx'
 import { OpenDocument } from '../../../components/content/artifact/tools.tsx'
+import { plainText } from '../../../components/format/plain-text.ts'
 import { Back, useGoBack } from '../../../components/social/social-page.tsx'
 import type { Unit } from '../../../queries/library/units.ts'
 import { foundIn } from '../../search/social-address.ts'
@@ -68,7 +69,9 @@ export interface SharedReaderProps {
   highlight: Highlight | undefined
   /** Where Back leads if the page was opened directly. */
   parent: string
-  /** The unit that a link or news leads to. */
+  /** The unit that the address names. It may become known only after the first render. */
+  linked?: number | undefined
+  /** The unit that news leads to. */
   goal?: number | undefined
   kept: Position | undefined
   store?: StorePlace | undefined
@@ -93,7 +96,7 @@ export interface SharedReaderProps {
   ref?: Ref<(unit: number) => void>
 }
 
-/** It opens where Back left it, or else at the search hit, `goal`, the kept position or the highlight. */
+/** It opens where Back left it, or else at the search hit, `linked`, `goal`, the kept position or the highlight. */
 export function SharedReader(props: SharedReaderProps) {
   const { id, content, asker, highlight, asides = noAsides, marker, reply, pane, file } = props
   const text = useText()
@@ -114,16 +117,18 @@ export function SharedReader(props: SharedReaderProps) {
     }
   }, [search, content])
   const passage = useMemo(() => highlight && patternOf(highlight), [highlight])
+  const asked = found?.unit ?? props.linked
   const [opening] = useState(() => {
     const left = positionOfEntry(currentEntryKey(path))
-    const goal = found?.unit ?? props.goal
+    const goal = asked ?? props.goal
     const position = left ?? (goal === undefined ? props.kept : undefined)
     if (position) return { position }
     const before = content.units.slice(0, highlight?.unit ?? 0)
     const isNear =
       before.length <= firstScreen.units &&
       textOf({ ...content, units: before }).length <= firstScreen.charactersPerPixel * window.innerWidth
-    return { unit: goal ?? (isNear && !highlight?.start ? undefined : highlight?.unit) }
+    const atHighlight = isNear && !highlight?.start ? undefined : highlight?.unit
+    return goal === undefined ? { unit: atHighlight, skipsComment: atHighlight !== undefined } : { unit: goal }
   })
   const [isAfterText, setAfterText] = useState(false)
   const noted = useMemo(() => new Set([...asides.keys()].flatMap((index) => units[index] ?? [])), [asides, units])
@@ -159,9 +164,9 @@ export function SharedReader(props: SharedReaderProps) {
   }
   useImperativeHandle(props.ref, () => show)
   const arrive = useEffectEvent((index: number | undefined) => index !== undefined && show(index, false))
-  // A later search can lead to another place in the open post.
-  const [firstHit] = useState(found?.unit)
-  const target = found?.unit === firstHit ? opening.unit : found?.unit
+  // A later search, or a reply that has just loaded, can lead to another place in the open post.
+  const [firstAsked] = useState(asked)
+  const target = asked === firstAsked ? opening.unit : asked
   useEffect(() => void arrive(target), [target])
   const unfold = useEffectEvent((index: number) => rows.at(index).kind !== 'unit' && units[index] && reveal(units[index].message))
   useEffect(() => {
@@ -254,6 +259,13 @@ export function SharedReader(props: SharedReaderProps) {
               return (
                 <>
                   {marker?.unit === index && <article className={css.marker}>{marker.text}</article>}
+                  {opening.skipsComment && index === opening.unit && content.comment && (
+                    <article className={css.comment} aria-hidden>
+                      <p dir="auto">
+                        <b>{asker}</b> {withChips(plainText(content.comment, text('places.formula')))}
+                      </p>
+                    </article>
+                  )}
                   {'fold' in row && row.fold && (
                     <FoldLine
                       fold={row.fold}

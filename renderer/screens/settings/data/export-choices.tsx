@@ -4,6 +4,7 @@ import { type Source, sources } from '../../../../node-core/contract/content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
 import fields from '../../../components/forms/fields.module.css'
+import { Notice } from '../../../components/notice.tsx'
 import menu from '../../../components/overlays/menu.module.css'
 import type { ExportChoice } from '../../../queries/library/export.ts'
 import { useFacets } from '../../../queries/library/facets.ts'
@@ -23,41 +24,53 @@ export function ExportChoices({ choice, change }: { choice: ExportChoice; change
   if (!facets) return null
   const { source = [], model = [], project = [], tag = [], from, to } = choice
   return (
-    <div className={css.choices}>
-      <Choices
-        name={text('settings.export.source')}
-        offered={facets.sources}
-        chosen={source}
-        shown={(value) => (isSource(value) ? sourceName(value, text) : value)}
-        change={(values) => change({ ...choice, source: values.filter(isSource) })}
-      />
-      <Choices
-        name={text('settings.export.project')}
-        offered={facets.projects.map(({ id, count }) => ({ value: id, count }))}
-        shown={(value) => facets.projects.find(({ id }) => id === value)?.value ?? value}
-        chosen={project}
-        change={(values) => change({ ...choice, project: values })}
-      />
-      <Choices
-        name={text('settings.export.tag')}
-        offered={facets.tags}
-        chosen={tag}
-        change={(values) => change({ ...choice, tag: values })}
-      />
-      <Choices
-        name={text('settings.export.model')}
-        offered={facets.models}
-        chosen={model}
-        change={(values) => change({ ...choice, model: values })}
-      />
-      <Day name={text('settings.export.from')} time={from} change={(time) => change({ ...choice, from: time })} />
-      {/* The UI's end date is inclusive, but the API's is exclusive. */}
-      <Day
-        name={text('settings.export.to')}
-        time={to === undefined ? undefined : dayAfter(to, -1)}
-        change={(time) => change({ ...choice, to: time === undefined ? undefined : dayAfter(time, 1) })}
-      />
-    </div>
+    <>
+      <div className={css.choices}>
+        <Choices
+          name={text('settings.export.source')}
+          offered={facets.sources}
+          chosen={source}
+          shown={(value) => (isSource(value) ? sourceName(value, text) : value)}
+          change={(values) => change({ ...choice, source: values.filter(isSource) })}
+        />
+        <Choices
+          name={text('settings.export.project')}
+          offered={facets.projects.map(({ id, count }) => ({ value: id, count }))}
+          shown={(value) => facets.projects.find(({ id }) => id === value)?.value ?? value}
+          chosen={project}
+          change={(values) => change({ ...choice, project: values })}
+        />
+        <Choices
+          name={text('settings.export.tag')}
+          offered={facets.tags}
+          chosen={tag}
+          change={(values) => change({ ...choice, tag: values })}
+        />
+        <Choices
+          name={text('settings.export.model')}
+          offered={facets.models}
+          chosen={model}
+          change={(values) => change({ ...choice, model: values })}
+        />
+        <Day name={text('settings.export.from')} time={from} change={(time) => change({ ...choice, from: time })} />
+        {/* The UI's end date is inclusive, but the API's is exclusive. */}
+        <Day
+          name={text('settings.export.to')}
+          time={to === undefined ? undefined : dayAfter(to, -1)}
+          change={(time) => change({ ...choice, to: time === undefined ? undefined : dayAfter(time, 1) })}
+        />
+      </div>
+      {tag.length > 0 && (
+        <Notice>
+          <p>{text('settings.export.tag.whole')}</p>
+        </Notice>
+      )}
+      {from !== undefined && to !== undefined && from >= to && (
+        <Notice kind="warning">
+          <p role="alert">{text('library.period.reversed')}</p>
+        </Notice>
+      )}
+    </>
   )
 }
 
