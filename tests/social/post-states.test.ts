@@ -50,18 +50,6 @@ it('shows a refused post as delivered, and its revocation as told, once they hav
   expect(await ada.call('delivery.status', {})).toMatchObject({ failed: 0 })
 })
 
-it('sends a circle post to a member once the author unblocks them', async () => {
-  await using world = await start()
-  const { ada, bo, wait } = world
-  await ada.call('people.block', { who: bo.did })
-  const share = await world.post(ada)
-  expect(await feedOf(bo)).toEqual([])
-  await ada.call('people.unblock', { who: bo.did })
-  await wait(1000)
-  expect(await feedOf(bo)).toEqual([share])
-  expect((await ada.call('shares.get', { share })).delivery).toMatchObject({ state: 'delivered', total: 2 })
-})
-
 it('shows a reply as undelivered until the post’s absent author has it', async () => {
   await using world = await start()
   const { ada, bo, visit } = world

@@ -12,7 +12,7 @@ import type { FeedDeps } from './deps.ts'
 import { memberDeleteMessage, memberReplyMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
 import type { StoredReply } from './responses.ts'
-import type { Threads } from './threads.ts'
+import { earlyDeletionId, type Threads } from './threads.ts'
 
 export function createMemberReplies(deps: FeedDeps, posts: Posts, threads: Threads, mayReply: RateLimiter) {
   const { delivery, sharing, withPost } = deps
@@ -32,6 +32,7 @@ export function createMemberReplies(deps: FeedDeps, posts: Posts, threads: Threa
       if (post.circle && (await delivery.sendGate.verdict(account, post.circle.id, from)) !== 'send') return
       const reply = await threads.verified(account, body.proof)
       if (reply.author !== from || reply.post.id !== post.id) throw new VivimError('proof-invalid')
+      if (await deps.responses.get(account, earlyDeletionId(post.id, reply.id))) return
       await threads.add(account, post, reply)
     }),
   )

@@ -161,6 +161,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : { ...replyOf(from, time, body), remote }
     if (reply?.author !== from) throw new VivimError('proof-invalid', 'The reply is not signed by its sender.')
     if (!mayReply(account, from)) throw new VivimError('too-many-requests')
+    if (await people.isBlocked(account, from)) {
+      await threads.deleteBlocked(account, reply)
+      throw new VivimError('forbidden')
+    }
     const { id } = reply.post
     const known = (await posts.find(account, id))?.post
     if ((known ?? reply.post).author === account) await posts.authorize(account, id, from, 'comment')

@@ -9,6 +9,8 @@ import { savedPosts } from './save.ts'
 export interface PostStats extends ResponseCounts {
   /** The user may have deleted this copy since. */
   saved: ConversationId | undefined
+  /** How many replies each person wrote, because those of muted and blocked people do not count. */
+  repliers: ReadonlyMap<string, number>
   /** The last few replies, newest first, because the writer of the latest may be muted. */
   latest: (Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string })[]
 }
@@ -23,7 +25,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
   const cache = createAccountCache<PostStats>({
     clock: context.clock,
     bytes: CACHE_BYTES,
-    sizeOf: ({ latest }) => 150 + 700 * latest.length,
+    sizeOf: ({ latest, repliers }) => 150 + 700 * latest.length + 100 * repliers.size,
   })
   /** A deleted response does not name its post. */
   const outdate = (account: number, post: string | undefined): void =>
@@ -55,6 +57,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
     return counts.map((counted, n) => ({
       ...counted,
       saved: saved[n],
+      repliers: new Map([...Map.groupBy(threads[n] ?? [], ({ author }) => author)].map(([who, own]) => [who, own.length])),
       latest: (threads[n] ?? []).slice(-LATEST_REPLIES).reverse().map(excerptOf),
     }))
   }

@@ -48,6 +48,8 @@ export const replyOf = (author: string, revision: number, body: ReplyBody): Stor
   revision,
   body,
 })
+/** Names the post too, so that an author cannot keep a reply out of someone else's thread. */
+export const earlyDeletionId = (post: string, reply: string): string => `deleted ${post} ${reply}`
 const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
   proof ? { proof } : { from: author, time: revision, body }
 /** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
@@ -126,7 +128,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     post: StoredPost,
     { id, author }: Pick<Response, 'id' | 'author'>,
     actor: string,
-    send?: (batch: RecordBatch) => Promise<void>,
+    send?: (batch: RecordBatch) => Promise<unknown>,
   ): Promise<void> {
     const before = await responses.get(account, id)
     if (before && (before.post.id !== post.id || before.kind === 'removed')) return
@@ -147,6 +149,16 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
   }
 
+  /** Members get a reply from its writer too, so refusing one from a blocked member is not enough. */
+  const deleteBlocked = (account: Did, { id, author, post: ref }: StoredReply): Promise<void> =>
+    withPost(account, ref.id, async () => {
+      const post = (await posts.find(account, ref.id))?.post
+      if (post?.author !== account || !(await sharing.isCircleMember(account, post.id, author))) return
+      if (await responses.get(account, id)) return
+      if ((await responses.count(account, post.id, 'removed')) >= MAX_THREAD_REPLIES) return
+      await remove(account, post, { id, author }, account, (batch) => relay(batch, account, post, account, { deleted: [id] }))
+    })
+
   async function verified(account: Did, proof: Uint8Array): Promise<StoredReply> {
     const { from, time, body } = await delivery.verify(account, replyStatement, proof)
     return { ...replyOf(from, Math.min(time, FINAL - 1), body), proof }
@@ -156,6 +168,13 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if ('proof' in relayed) return await verified(account, relayed.proof).catch(ignoreErrors('proof-invalid'))
     if (isDid(relayed.from) || post.audience !== 'public') return undefined
     return { ...replyOf(relayed.from, relayed.time, relayed.body), unverified: true }
+  }
+
+  /** The author's deletion can overtake the copy that the reply's writer sends to the members. */
+  async function noteEarlyDeletion(account: Did, post: StoredPost, reply: string): Promise<void> {
+    const id = earlyDeletionId(post.id, reply)
+    if ((await responses.get(account, id)) || (await responses.count(account, post.id, 'removed')) >= MAX_THREAD_REPLIES) return
+    await responses.put(account, post, { id, kind: 'removed', post: refOf(post), author: post.author, revision: FINAL })
   }
 
   const apply = (account: Did, from: string, update: ThreadUpdate): Promise<void> =>
@@ -171,6 +190,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       for (const gone of deleted) {
         const reply = await responses.get(account, gone)
         if (reply) await remove(account, post, reply, from)
+        else if (post.circle) await noteEarlyDeletion(account, post, gone)
       }
       const before = await responses.totals.get(account, id)
       if (before?.likes === likes && before.reshares === reshares) return
@@ -249,5 +269,5 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
   }
 
-  return { add, apply, applyEarly, forgetEarly: early.forget, remove, relay, verified, pull }
+  return { add, apply, applyEarly, deleteBlocked, forgetEarly: early.forget, remove, relay, verified, pull }
 }

@@ -88,7 +88,7 @@ export function createViews(deps: FeedDeps) {
     const ids = entries.map(({ post }) => post.id)
     const quotedIds = entries.flatMap(({ post }) => post.content.quote?.id ?? [])
     const [stats, quoted] = await Promise.all([statsOf(account, ids), timeline.getMany(account, quotedIds)])
-    const repliers = stats.flatMap(({ latest }) => latest.map(({ author }) => author))
+    const repliers = stats.flatMap((one) => [...one.repliers.keys()])
     const relationOf = await people.relations(account, [...entries.flatMap(peopleIn), ...repliers])
     const shown = entries.map((entry, n) => ({
       entry,
@@ -119,7 +119,8 @@ export function createViews(deps: FeedDeps) {
         projects: _projects,
         ...post
       } = entry.post
-      const { saved, latest: _latest, ...counts } = stats[n] ?? missing()
+      const { saved, latest: _latest, repliers: byWriter, ...counts } = stats[n] ?? missing()
+      const hidden = [...byWriter].reduce((sum, [who, count]) => sum + (relationOf(who).hidden ? count : 0), 0)
       return {
         ...post,
         ...cardFields[n],
@@ -135,6 +136,7 @@ export function createViews(deps: FeedDeps) {
         quoteAuthor: quote ? personOf(quote.author) : null,
         ...(quote && { quoteVerified: verified }),
         ...counts,
+        replies: counts.replies - hidden,
         ...(last && { lastReply: { ...last, author: personOf(last.author), published: Math.min(last.published, clock.now()) } }),
         saved: saved && kept.has(saved) ? saved : null,
       }

@@ -22,6 +22,8 @@ import type { People } from './types.ts'
 /** Beyond either limit, follows wait for approval, so strangers cannot grow the log without bound. */
 export const followLimits = { perHour: 100, total: 20_000 } as const
 
+const REJECTIONS_PER_PERSON_AND_HOUR = 5
+
 /** Released nodes stored only the follow's id. */
 const heldFollow = z.preprocess(
   (value) => (typeof value === 'string' ? { follow: value } : value),
@@ -35,6 +37,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   const { delivery, notifications } = deps
   const listeners: ((account: Did, id: string) => Promise<void>)[] = []
   const mayAccept = createRateLimiter(clock, followLimits.perHour)
+  const mayReject = createRateLimiter(clock, REJECTIONS_PER_PERSON_AND_HOUR)
   const exclusive = createLocks()
   const latest = createCache<number>(deps.context, {
     name: 'people.follow-time',
@@ -163,6 +166,12 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     )
 
   inOrder(followMessage, async ({ account, from, id, time, body }) => {
+    if (await records(account).get(blocked, from)) {
+      // Without an answer, their node would show the follow as requested for good.
+      if (mayReject(account, from))
+        await records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow: id }, [from]))
+      throw new VivimError('forbidden')
+    }
     const { approveFollowers } = await requireProfile(records(account))
     if (await declineAfterMove(account, from, id)) return
     if (body.profile) await directory.remember(account, from, body.profile)

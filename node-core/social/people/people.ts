@@ -25,6 +25,8 @@ import type { People } from './types.ts'
  */
 const passesBlock =
   /^people\.(unfollow|reject|block|report)$|^(circles?|consent|catch-up)\.|^reconcile\.summary$|^chats\.(update|join|leave)$|delete$/
+/** Their handlers refuse these from a blocked VIVIM account too, after answering with a rejection or a deletion. */
+const answeredDespiteBlock = /^(people\.follow|feed\.reply)$/
 
 export function createPeople(
   context: PeopleDeps['context'],
@@ -55,8 +57,12 @@ export function createPeople(
 
   delivery.extend({
     // Without receipts, both sides would mail their messages again and again.
-    filter: async ({ account, peer, type, isWithdrawal }) =>
-      isWithdrawal || passesBlock.test(type) || type === 'delivery.receipt' || !(await isBlocked(account, peer)),
+    filter: async ({ account, peer, direction, type, isWithdrawal }) =>
+      isWithdrawal ||
+      passesBlock.test(type) ||
+      type === 'delivery.receipt' ||
+      (direction === 'in' && isDid(peer) && answeredDespiteBlock.test(type)) ||
+      !(await isBlocked(account, peer)),
   })
 
   return {

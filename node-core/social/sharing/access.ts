@@ -4,13 +4,23 @@ import { withAllowance } from '../../base/allowance.ts'
 import { confirmedTime } from '../../base/clock-check.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { takesPrivate } from '../../contract/social/actor-kind.ts'
 import { type ConsentAnswer, type Permissions, rolePermissions } from '../../contract/social/policy.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from './rules.ts'
-import { consentHistories, type Progress, progresses, type Snapshot, type StoredShare, shares, viewCounts } from './store.ts'
+import {
+  blockExceptions,
+  consentHistories,
+  type Progress,
+  progresses,
+  type Snapshot,
+  type StoredShare,
+  shares,
+  viewCounts,
+} from './store.ts'
 
 export interface Access {
   account: Did
@@ -19,6 +29,8 @@ export interface Access {
   facts: ShareFacts
   /** The audience's circles that the author may still share to. */
   rosters: Roster[]
+  /** The people who were blocked when the share was made. Unless it is public, `facts` has them as exceptions. */
+  madeDuringBlockOf: string[]
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
 }
@@ -60,6 +72,10 @@ export function requireApplied({ unapplied }: StoredShare): void {
   if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
+/** Those whom a share that is made now must leave out for good. */
+export const blockedReaders = async ({ people }: SharingDeps, account: Did): Promise<string[]> =>
+  (await people.blocked(account)).filter(takesPrivate)
+
 export async function accessOf(deps: SharingDeps, account: Did, share: StoredShare, progress = noProgress): Promise<Access> {
   const records = deps.context.records(account)
   const { id, policy } = share
@@ -70,6 +86,9 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
       return !last || (last.answer === 'granted' && last.terms !== termsOf(share)) ? null : last.answer
     }),
   )
+  const noted = (await records.isEmpty(blockExceptions)) ? undefined : await records.get(blockExceptions, id)
+  const blocked = progress.published === undefined ? await blockedReaders(deps, account) : []
+  const madeDuringBlockOf = [...new Set([...(noted ?? []), ...blocked])]
   const confirmed = confirmedTime(deps.context.clock)
   const stage = hasConsent(share.rule, answers) ? 'published' : 'awaiting-consent'
   const rosters = await Promise.all(policy.circles.map((circle) => deps.circles.roster(account, circle)))
@@ -77,10 +96,11 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
     account,
     share,
     answers,
+    madeDuringBlockOf,
     progress,
     rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
     facts: {
-      policy,
+      policy: policy.public ? policy : { ...policy, except: [...policy.except, ...madeDuringBlockOf] },
       stage: share.snapshot ? (share.draft ? 'draft' : stage) : 'revoked',
       views: policy.maxViews === null ? 0 : ((await records.get(viewCounts, id)) ?? 0),
       // A clock in doubt may close a share early, but never opens one.
@@ -139,7 +159,8 @@ export async function reviewersOf({ people }: SharingDeps, access: Access): Prom
   const reviewers: StoredShare['stakeholders'] = []
   if (['draft', 'revoked', 'expired'].includes(stateOf(access))) return reviewers
   for (const one of share.stakeholders)
-    if (!share.policy.except.includes(one.id) && !(await people.isBlocked(account, one.id))) reviewers.push(one)
+    if (![...share.policy.except, ...access.madeDuringBlockOf].includes(one.id) && !(await people.isBlocked(account, one.id)))
+      reviewers.push(one)
   return reviewers
 }
 

@@ -13,7 +13,7 @@ import { madeIn } from '../../contract/social/post-made.ts'
 import { extentOf } from '../../contract/social/turns.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
-import { type Access, requireApplied } from './access.ts'
+import { type Access, blockedReaders, requireApplied } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { excerptOf } from './content/excerpt.ts'
 import { chooseHighlight } from './content/highlight.ts'
@@ -26,7 +26,7 @@ import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
 import { requireSavedAudiences } from './saved-copies.ts'
-import { asRevoked, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
 
 const MAX_DRAFTS = 200
@@ -215,9 +215,11 @@ export async function saveShare(
   }
   await requireSavedAudiences(deps, call, share, old, hasInvite)
   await removeWiderQuotes(deps, open, account, old, policy)
+  const blocked = old.draft && !draft ? await blockedReaders(deps, account) : []
   function store(batch: RecordBatch): void {
     for (const query of queries) batch.execute(query)
     batch[existing ? 'put' : 'add'](shares, id, share)
+    if (blocked.length > 0) batch.put(blockExceptions, id, blocked)
     project?.note(batch)
   }
   const isNewPost = !existing && !draft && (await deps.delivery.isHome(account))

@@ -10,7 +10,7 @@ import { isNewEdition, type PlannedClaim, planFanOut, type Situation, type Targe
 import { type PostProof, postDelete } from './messages.ts'
 import { addSent, audienceOf, editionOf, liveEditionOf, saveSent, scopesOf, sentTo } from './recipients.ts'
 import { sendPost } from './send-post.ts'
-import type { Progress, Snapshot } from './store.ts'
+import { blockExceptions, type Progress, type Snapshot } from './store.ts'
 import { outgoingSnapshot } from './visible.ts'
 
 const INLINE_PACKAGE_BYTES = 128 * 1024
@@ -35,6 +35,9 @@ export async function situationOf(deps: SharingDeps, batch: RecordBatch, access:
   const sent = before.published === undefined ? new Map<string, string>() : await sentTo(batch, share.id)
   if (before.isPublic && isNewEdition(before, target))
     for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
+  // A new version that members may pass on would outdo the earlier withdrawal.
+  if (before.withdrawnFrom && isNewEdition(before, target) && Object.keys(target.scopes).length > 0)
+    for (const who of before.withdrawnFrom) if (await deps.people.isBlocked(account, who)) sent.set(who, '')
   const formerCircles = new Map<string, ReadonlySet<string>>()
   for (const [scope, epoch] of Object.entries(before.scopes ?? {})) {
     const roster = scope === 'public' || scope in target.scopes ? undefined : await deps.circles.roster(account, scope)
@@ -94,6 +97,11 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
     circles: edition ? share.policy.circles : [],
     messages: cancel === 'all' ? [] : [...before.messages],
   }
+  const withdrawn = new Set([...(before.withdrawnFrom ?? []), ...plan.deletions.flatMap(({ to }) => to)])
+  const blocked = withdrawn.size > 0 ? (await deps.people.blocked(account)).filter((who) => withdrawn.has(who)) : []
+  progress.withdrawnFrom = edition && blocked.length > 0 ? blocked : undefined
+  if (before.published === undefined && access.madeDuringBlockOf.length > 0)
+    batch.put(blockExceptions, share.id, access.madeDuringBlockOf)
   if (situation.needWholePost.size === 0) delete progress.wholePost
   else if (situation.postponesWholePost) progress.wholePost = { sent: before.wholePost?.sent ?? 0, isDue: true }
   else progress.wholePost = { sent: access.facts.now, isDue: false }

@@ -15,8 +15,9 @@ import { createSigner, dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAY
 import type { SharingDeps } from './deps.ts'
 import { type PostProof, piecesOf, postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
 import { needsPackage } from './packages.ts'
+import { markDue } from './publisher.ts'
 import { type Receiver, receivedPost } from './receive.ts'
-import { sentTo } from './recipients.ts'
+import { saveSent, sentTo } from './recipients.ts'
 import type { TakeBack } from './returned.ts'
 import { permissionsInRole } from './rules.ts'
 import { keptPackages, progresses, shares } from './store.ts'
@@ -87,6 +88,19 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     return await createSigner(deps, account)({ ...claim, live: { ...claim.live, digest } })
   }
 
+  /** Catching up cannot bring a stranger's post, so one that `peer` refused during a block is sent again once they ask. */
+  async function sendAgainIfRefused(account: Did, peer: Did, id: string): Promise<void> {
+    const records = context.records(account)
+    const { states } = await delivery.recipients(account, (await records.get(progresses, id))?.messages ?? [])
+    if (states.get(peer)?.error !== 'forbidden') return
+    await records.update(async (batch) => {
+      const sent = await sentTo(batch, id)
+      if (!sent.get(peer)) return
+      await saveSent(batch, id, sent.set(peer, ''))
+      markDue(deps, batch, id)
+    })
+  }
+
   async function provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined> {
     if (!item.proof) return undefined
     const proof = fromBytes(postProof, item.proof)
@@ -100,6 +114,7 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     const through = own && (await circles.roster(account, proof.claim.scope))
     const mustWait = through && (!through.epoch || (await delivery.sendGate.isHeld(account, through.id)))
     if (mustWait && !(await sentTo(context.records(account), id)).get(peer)) return undefined
+    if (own && proof.claim.scope === 'direct') await sendAgainIfRefused(account, peer, id)
     const rosters = own && proof.claim.scope === 'direct' ? await circles.rosters(account) : []
     const addressed = rosters.filter((roster) => own?.policy.circles.includes(roster.id))
     const circle = addressed.find(({ members }) => members.has(peer))?.id

@@ -10,13 +10,14 @@ import { HOUR } from '../../contract/durations.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { createLocks } from '../../util/lock.ts'
-import { type Access, accessOf, isReader, loadAccess, postOf, projectsFor, reviewersOf, stateOf, termsOf } from './access.ts'
+import { type Access, accessOf, loadAccess, postOf, projectsFor, reviewersOf, stateOf, termsOf } from './access.ts'
+import { markBlockChanges } from './blocks.ts'
 import type { SharingDeps } from './deps.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
 import { consentAsk, consentCancel, piecesOf } from './messages.ts'
 import { needsPackage } from './packages.ts'
 import { liveEditionOf } from './recipients.ts'
-import { datedChanges, dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs, shares } from './store.ts'
+import { datedChanges, dueShares, type Progress, progresses, type StoredShare, seenEpochs, shares } from './store.ts'
 
 const RETRY_DELAY = 60_000
 /** How often a date that waits for another clock is looked at. */
@@ -207,26 +208,6 @@ export function createPublisher(deps: SharingDeps): Publish {
     })
   }
 
-  /** A circle's posts are not sent to a blocked member. They go out once the block ends. */
-  async function markUnblocked(account: Did): Promise<void> {
-    const records = deps.context.records(account)
-    const blocked = await deps.people.blocked(account)
-    const before = (await records.get(seenBlocks, 'members')) ?? []
-    if (blocked.length + before.length === 0) return
-    const rosters = await deps.circles.rosters(account)
-    const current = blocked.filter((who) => rosters.some((roster) => isReader(roster, who) || roster.phones.has(who))).sort()
-    if (current.join() === before.join()) return
-    const unblocked = before.filter((who) => !current.includes(who))
-    const changed = rosters
-      .filter((roster) => unblocked.some((who) => isReader(roster, who) || roster.phones.has(who)))
-      .map(({ id }) => id)
-    await records.update(async (batch) => {
-      for (const { key, value } of changed.length > 0 ? await batch.all(progresses, 'circle') : [])
-        if (value.circles.some((id) => changed.includes(id))) markDue(deps, batch, key)
-      batch.put(seenBlocks, 'members', current)
-    })
-  }
-
   /** Once a clock that was ahead is corrected, what it published is withdrawn, and what it withdrew is sent again. */
   async function markMisdated(account: Did): Promise<void> {
     const records = deps.context.records(account)
@@ -273,7 +254,7 @@ export function createPublisher(deps: SharingDeps): Publish {
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await deps.applyRestrictions(account)
     await markChangedCircles(account)
-    await markUnblocked(account)
+    await markBlockChanges(deps, account, (batch, id) => markDue(deps, batch, id))
     await markMisdated(account)
     const records = deps.context.records(account)
     // Only sync brings concurrent versions. Looking once after each sync also keeps a share that fails from being marked in a loop.

@@ -4,6 +4,7 @@ import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'
 import { type Access, circleOf, ignoringViews, isReader, knownViewer, predatesReader, readersOf, stateOf } from './access.ts'
 import { dayOf } from './claims.ts'
@@ -93,11 +94,20 @@ export async function scopesOf(deps: SharingDeps, access: Access, published: num
   const scopes: Record<string, number> = {}
   if (policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
   const blocked = await deps.people.blocked(account)
+  const { progress, madeDuringBlockOf } = access
   for (const roster of rosters) {
-    const { id, removing } = roster
-    // What was sent before the removal need not be sent again.
-    const wasSent = access.progress.scopes?.[id] !== undefined && access.progress.edition === editionOf(share)
-    if ((removing.size === 0 || wasSent) && !blocked.some((who) => isReader(roster, who))) scopes[id] = share.epochs[id] ?? 0
+    const { id, removing, history, awaitedSince } = roster
+    const epoch = share.epochs[id] ?? 0
+    // What was sent before a removal or a block need not be sent again.
+    const wasSent = progress.scopes?.[id] !== undefined && progress.edition === editionOf(share)
+    if (removing.size > 0 && !wasSent) continue
+    // Someone who is not a member yet could get the post from the others before this node hears that they joined.
+    const mayJoin = history || awaitedSince <= epoch
+    if (madeDuringBlockOf.some((who) => isReader(roster, who) || (mayJoin && isDid(who)))) continue
+    // A blocked member's node refuses what others pass on, provided that it gets a withdrawal.
+    const members = blocked.filter((who) => isReader(roster, who) && !(wasSent && progress.withdrawnFrom?.includes(who)))
+    const sent = wasSent && members.length > 0 ? await sentTo(deps.context.records(account), share.id) : undefined
+    if (members.every((who) => sent?.has(who) || predatesReader(roster, who, epoch))) scopes[id] = epoch
   }
   return scopes
 }

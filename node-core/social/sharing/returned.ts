@@ -96,7 +96,7 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
       asked: before?.asked ?? [],
     }
     const facts = { policy, stage: 'published', views: 0, now: deps.context.clock.now() } as const
-    const access = { account, share, progress, rosters, facts, answers: [] }
+    const access = { account, share, progress, rosters, facts, answers: [], madeDuringBlockOf: [] }
     const sent = await sentTo(batch, share.id)
     for (const one of await audienceOf(deps, access, sent.keys())) sent.set(one.id, rightsOf(one))
     // Those who have answered without returning it never got it.

@@ -156,6 +156,8 @@ export function createSharing(
       const access = await loadAccess(deps, account, id)
       return (who) => (access ? circleOf(access, who) : null)
     },
+    isCircleMember: async (account, id, who) =>
+      (await loadAccess(deps, account, id))?.rosters.some(({ members }) => members.has(who)) ?? false,
     async passesGate(account, id, who) {
       const access = await loadAccess(deps, account, id)
       return !!access && (await passesGate(deps, access, who))

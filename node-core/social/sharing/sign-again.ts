@@ -11,7 +11,7 @@ import { dayOf, fromBytes, itemId, PUBLIC_DAYS, scopeOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { createProver, situationOf } from './fan-out.ts'
 import { isNewEdition, liveClaims, type PlannedClaim } from './fan-out-plan.ts'
-import { postProof } from './messages.ts'
+import { postDelete, postProof } from './messages.ts'
 import { progresses } from './store.ts'
 import { outgoingSnapshot } from './visible.ts'
 
@@ -40,6 +40,9 @@ export function signSharesAgain(deps: SharingDeps): FeatureHooks {
     if (!snapshot) return
     const prove = createProver(deps, batch, next, snapshot)
     for (const claim of claims) await prove([claim], claim.to ? [claim.to] : [])
+    // The new version would otherwise outdo the withdrawal, and members could pass the post on to a blocked person.
+    const blocked = (await deps.people.blocked(account)).filter((who) => progress.withdrawnFrom?.includes(who))
+    if (blocked.length > 0) delivery.send(batch, account, postDelete, { key: access.share.key, revision: version }, blocked)
     batch.put(progresses, id, next.progress)
   }
 

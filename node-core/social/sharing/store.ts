@@ -101,6 +101,8 @@ const progress = z.object({
   wholePost: z.object({ sent: time, isDue: z.boolean() }).optional(),
   /** Recipients handed this edition back after a restore, so who else has it is unknown. */
   returned: z.boolean().optional(),
+  /** The blocked people who were sent a withdrawal that is later than `version`. */
+  withdrawnFrom: z.array(z.string()).optional(),
   /** Ids of messages with this edition that may still be queued. */
   messages: z.array(z.string()),
   /** Ids of the latest messages that told recipients to delete the share. */
@@ -156,7 +158,17 @@ export const seenEpochs = defineCollection({
   merge: lastWriter,
   repeated: false,
 })
-/** One record: the members of circles who were blocked when shares were last brought up to date. */
+/** By share: the people who were blocked when it was made. They never get it, even after the block ends. */
+export const blockExceptions = defineCollection<string[]>({
+  name: 'sharing.block-exception',
+  source: 'none',
+  subject: { post: 'key' },
+  schema: z.array(z.string()),
+  merge: (older, newer) => [...new Set([...older, ...newer])],
+  repeated: 'merged',
+})
+
+/** `all`: who was blocked when shares were last brought up to date. Releases up to 0.9.0 wrote `members`, of circles only. */
 export const seenBlocks = defineCollection({
   name: 'sharing.blocks',
   source: 'none',

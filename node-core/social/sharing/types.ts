@@ -87,6 +87,8 @@ export interface Sharing extends PostEvents {
   recipients(account: Did, id: string): Promise<ActorId[]>
   /** The circle through which each recipient gets an own share. Safe inside a batch. */
   groupsOf(account: Did, id: string): Promise<(who: ActorId) => string | null>
+  /** Whether `who` is a member of a circle that an own share is for, even if they may not view the share. */
+  isCircleMember(account: Did, id: string, who: ActorId): Promise<boolean>
   /** Whether the send gate lets `who` fetch the replies to an own share now. */
   passesGate(account: Did, id: string, who: ActorId): Promise<boolean>
   /** The other members who can read a post that someone else shared with a whole circle. Empty for any other post. */
