@@ -123,6 +123,7 @@ export function createSync(
   channels.push(nodeLinks.outgoing)
   const syncing = syncHandlers({
     stalled,
+    version: store.config.version,
     connections,
     reader,
     keysOf,

@@ -8,6 +8,8 @@ import type { ReplicatedNode } from './replicated-node.ts'
 
 /** Longer than the pause between the syncs of an idle node. */
 const RECENT_MS = 40_000
+/** Since 0.9.0, a node that has all events leaves out `lacks` only in the first requests of a sync. */
+const UNCOUNTED_IF_OUTDATED = 4
 
 export interface Connection {
   /** The vector clocks that it reported last. */
@@ -20,20 +22,30 @@ export interface Connection {
   heard: number
   /** An agent has started it, so it sends and receives no messages. */
   onlySyncs: boolean
+  /** Its release, if it has stated one in an answer. */
+  version: string | undefined
+  /** Its answers or requests show that it runs a release before 0.9.0. */
+  isOutdated: boolean
 }
+/** `isWhole`: the caller has all events of this node. */
+type Request = { clock: VectorClock; lacks: number | undefined; isWhole: boolean }
 export interface Connections {
   /** Notes a sync request from a device. */
-  heard(account: number, device: Did, clock: VectorClock, lacks?: number): void
+  heard(account: number, device: Did, request: Request): void
   greeted(account: number, device: Did, onlySyncs: boolean): void
   to(account: number, device: Did): Connection
 }
 
 export function createConnections(time: Clock, followed: (account: number) => readonly ReplicatedNode[]): Connections {
-  const callers = new LRUCache<string, { clock: VectorClock; lacks: number | undefined; at: number }>(entryLimit(1000))
+  const callers = new LRUCache<string, Request & { at: number; uncounted: number }>(entryLimit(1000))
   const syncOnly = new LRUCache<string, boolean>(entryLimit(1000))
   return {
     greeted: (account, device, onlySyncs) => void syncOnly.set(`${account} ${device}`, onlySyncs),
-    heard: (account, device, clock, lacks) => void callers.set(`${account} ${device}`, { clock, lacks, at: time.now() }),
+    heard(account, device, request) {
+      const before = callers.get(`${account} ${device}`)?.uncounted ?? 0
+      const uncounted = request.lacks === undefined ? before + Number(request.isWhole) : 0
+      callers.set(`${account} ${device}`, { ...request, uncounted, at: time.now() })
+    },
     to(account, device) {
       const caller = callers.get(`${account} ${device}`)
       const all = followed(account)
@@ -46,6 +58,9 @@ export function createConnections(time: Clock, followed: (account: number) => re
         ),
         heard: Math.max(caller?.at ?? 0, ...own.map(({ lastSynced }) => lastSynced ?? 0)),
         onlySyncs: syncOnly.get(`${account} ${device}`) === true,
+        version: own.find(({ state }) => state.version)?.state.version,
+        isOutdated:
+          own.some(({ state }) => state.clock && !state.takesLacks) || (caller?.uncounted ?? 0) >= UNCOUNTED_IF_OUTDATED,
         state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
       }
     },

@@ -30,6 +30,8 @@ export interface SyncDeps {
   /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
   stalled?: StalledDevices
+  /** This node's release. */
+  version?: string
   connections?: Pick<Connections, 'heard'>
   /** Clock skew detection. */
   clocks: Pick<Clocks, 'times' | 'heard'>
@@ -47,11 +49,11 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       const { id } = accountOf(call.account)
       if (changes.length > 0 && !call.capabilities.includes('write')) throw new VivimError('forbidden')
       if (call.device) await clocks.heard(id, call.device, times)
-      if (call.device) parts.connections?.heard(id, call.device, vectorClock, lacks)
       const outcomes = changes.length > 0 ? await accept(id, changes, call.device ?? 'any') : []
       const epoch = await epochOf(reader, id)
       const held = await readLogSnapshot(reader, id)
       const whole = held.heads.every(({ device, seq }) => seq <= (vectorClock[device] ?? 0))
+      if (call.device) parts.connections?.heard(id, call.device, { clock: vectorClock, lacks, isWhole: whole })
       // A node does not send `lacks` in its first request, or while it joins. Only nodes send `newest`.
       const mayLack = lacks === undefined ? times.newest !== undefined && (cursor === null || scope !== undefined) : lacks > 0
       if (call.device && whole && !mayLack) await acknowledged?.note(id, call.device)
@@ -67,6 +69,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
         more: page.more,
         lacks: await backfiller.count(id),
         takesLacks: true,
+        version: parts.version,
         rejected: outcomes.flatMap(({ event, code, detail }, change) =>
           code === undefined
             ? []

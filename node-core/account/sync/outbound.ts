@@ -59,6 +59,8 @@ export interface PeerState {
   lacks?: number | undefined
   /** Whether the peer wants to know how many chunks and blobs this node lacks. */
   takesLacks?: boolean | undefined
+  /** The peer's release, if it states one. */
+  version?: string | undefined
 }
 export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined, lacks: undefined, takesLacks: undefined })
 
@@ -94,7 +96,7 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
       },
       signal,
     )
-    Object.assign(state, { lacks: first.lacks, takesLacks: first.takesLacks })
+    Object.assign(state, { lacks: first.lacks, takesLacks: first.takesLacks, version: first.version })
     if (await clocks.heard?.(first)) {
       Object.assign(state, { clock: first.vectorClock, cursor: null })
       continue

@@ -11,12 +11,12 @@ import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Computers } from '../../network/computers/index.ts'
 import type { Devices } from '../devices.ts'
 import { internalApi } from '../internal-api.ts'
+import { confirmKept } from './confirm-kept.ts'
 import { listChanges, voidEventsOf } from './list.ts'
-import { createOutdated } from './outdated.ts'
 
 interface DeviceChangesDeps {
   devices: Pick<Devices, 'authorization' | 'findOutdated'>
-  computers: Pick<Computers, 'collectRevoked'>
+  computers: Pick<Computers, 'collectRevoked' | 'outdated'>
   dispatch(): Parameters<typeof internalApi>[0]
   /** Sends and receives what was held back. */
   resume(account: Did): Promise<void>
@@ -43,9 +43,10 @@ export function createDeviceChanges(
     return wanted.map((device) => ({ device, name: listed?.get(device)?.name ?? '', pauses: found.get(device)?.pauses ?? false }))
   }
 
-  const outdated = createOutdated(context, listingOf)
-  devices.findOutdated(async (account) => (await outdated.find(account)).map(({ did }) => did))
-  problems.derive(async (account) => (await outdated.find(account)).map(({ name }) => ({ kind: 'needs-update', subject: name })))
+  devices.findOutdated(async (account) => (await computers.outdated(account)).map(({ device }) => device))
+  problems.derive(async (account) =>
+    (await computers.outdated(account)).map(({ name }) => ({ kind: 'needs-update', subject: name })),
+  )
 
   async function look(account: Did): Promise<void> {
     if (!context.accounts().some(({ did }) => did === account)) return
@@ -58,7 +59,7 @@ export function createDeviceChanges(
       await resume(account)
     }
     seen.set(account, now)
-    await outdated.confirm(account)
+    await confirmKept(context, account)
     if (found.size > 0 || now.names !== before.names) problems.changed(account)
   }
   const review = (account: Did): void => tasks.run(account, () => look(account))

@@ -33,6 +33,7 @@ export const computers = defineMethods({
         computer.extend({
           instance: did.nullable().describe('As in `nodes.list`. Null until it has started.'),
           lastHeard: time.nullable().describe('When it wrote its latest mail to this computer.'),
+          version: z.string().optional().describe('The release that it last stated. Releases up to 0.9.0 state none.'),
           upToDate: z.boolean().describe('Whether it has confirmed everything but imported content.'),
           lacks: count.nullable().describe('The library parts and files that it says it lacks. 0 only if it holds everything.'),
           lastingKey: z.literal(true).optional().describe('It runs a release up to 0.8.0, so mail to it has no forward secrecy.'),

@@ -110,6 +110,7 @@ export const syncResponse = z.object({
   more: z.boolean(),
   lacks: count.optional().describe('The number of chunks and files missing on this node, if checked. Send them with sync.fill.'),
   takesLacks: z.literal(true).optional().describe('Requests may have `lacks`, which releases up to 0.8.0 refuse.'),
+  version: z.string().max(100).optional().describe('This node’s release. Absent up to 0.9.0.'),
   rejected: z.array(rejected).describe('Rejected changes. All others are durably stored.'),
   ...times,
 })

@@ -8,7 +8,7 @@ import { HOUR, MINUTE, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { everything } from '../../contract/subjects.ts'
-import { computerRecords } from '../delivery/index.ts'
+import { computerRecords, type OwnNode } from '../delivery/index.ts'
 import { createContent } from './content.ts'
 import type { ComputersContext, ComputersDeps } from './deps.ts'
 import { computerHandlers } from './handlers.ts'
@@ -16,6 +16,7 @@ import { createHome } from './home.ts'
 import { createJournal } from './journal.ts'
 import { createPairs, type Pair } from './pairs.ts'
 import { createPreference } from './preference.ts'
+import { protectionOf } from './protection.ts'
 import { createReceiving } from './receiving.ts'
 import { createRevokedMail } from './revoked-mail.ts'
 import { createSending } from './sending.ts'
@@ -32,6 +33,8 @@ const LAST_WAIT_MS = 4000
 export interface Computers {
   /** Starts to mail changes to a computer that has just copied the log up to `events`. */
   add(account: Did, device: Did, events: VectorClock): Promise<void>
+  /** The other computers that are known to run a release before 0.9.0, which does not enforce every restriction. */
+  outdated(account: Did): Promise<OwnNode[]>
   /** Whether conversations of another computer may be missing here. */
   isIncomplete(account: Did): Promise<boolean>
   /**
@@ -259,6 +262,14 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
   return {
     handlers: computerHandlers(context, { ...deps, home, sending, sendNow, isIncomplete }),
     isIncomplete,
+    async outdated(account) {
+      const byMail = new Set<Did>()
+      for (const pair of await pairsOf(account))
+        if ((await protectionOf(delivery, pair, clock.now())) === 'lasting') byMail.add(pair.computer.device)
+      return (await delivery.otherNodes(account)).filter(
+        ({ device }) => byMail.has(device) || deps.connectionTo(account, device).isOutdated,
+      )
+    },
     collectRevoked: deps.revokedMail.collect,
     async readWaitingMail(account) {
       if (!(await deps.revokedMail.collect(account))) return false

@@ -58,6 +58,7 @@ export function computerHandlers(
           name: computer.name,
           instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
+          version: deps.connectionTo(account, computer.device).version ?? pair.state.heard?.version,
           upToDate: await sending.isUpToDate(pair),
           lacks: lackingThere((await reportOf(account, computer.device)).counts, own),
           ...((await protectionOf(delivery, pair, clock.now())) === 'lasting' && { lastingKey: true as const }),

@@ -30,7 +30,16 @@ interface PairState {
   replyAt?: number | undefined
 
   /** From its latest summary. */
-  heard?: { number: number; time: number; addresses: string[]; isStopping: boolean; count?: Count | undefined } | undefined
+  heard?:
+    | {
+        number: number
+        time: number
+        addresses: string[]
+        isStopping: boolean
+        version?: string | undefined
+        count?: Count | undefined
+      }
+    | undefined
   /** Its public period keys, from its latest update. The log has them too, but they can be read from an update sooner. */
   periods?: { number: number; keys: Periods } | undefined
   /** What this computer should hold according to its updates, and how far its shared rows are applied here. */

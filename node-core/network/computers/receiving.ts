@@ -81,7 +81,7 @@ export function createReceiving(
 
   async function takeSummary(pair: Pair, number: number, update: Update, summary: Summary): Promise<void> {
     const { account, computer, state, run } = pair
-    const { has, lacks, seen, newest, addresses, isStopping } = summary
+    const { has, lacks, seen, newest, addresses, isStopping, version } = summary
     const { time } = update
     const wasRedated = await log.compareClocks(account, { now: time, newest }, seen)
     // If a repetition has not helped, the events are refused, for example for their date. More mail would not change that.
@@ -94,6 +94,7 @@ export function createReceiving(
       time: Math.min(time, clock.now()),
       addresses,
       isStopping,
+      version,
       ...(lacks !== undefined && { count: { clock: has.events, lacks } }),
     }
     state.confirmed = has

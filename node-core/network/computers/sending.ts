@@ -34,7 +34,7 @@ const sizeOf = ({ events, rows }: Page): number =>
     0,
   )
 
-export function createSending({ clock, accountOf }: ComputersContext, deps: ExchangeDeps): Sending {
+export function createSending({ clock, accountOf, config }: ComputersContext, deps: ExchangeDeps): Sending {
   const { delivery, mail, log, journal, content, pairs } = deps
   const ownProgress = async ({ account }: Pair): Promise<Progress> => ({
     events: await log.clock(account),
@@ -132,7 +132,7 @@ export function createSending({ clock, accountOf }: ComputersContext, deps: Exch
       : undefined
     const [newest, addresses] = [await log.newest(account), await mail.addresses(account)]
     const lacks = await deps.lacking(accountOf(account).id)
-    return { asked, has, lacks, isBehind, wanted, newest, addresses, seen: state.heard?.number ?? 0 }
+    return { asked, has, lacks, isBehind, wanted, newest, addresses, version: config.version, seen: state.heard?.number ?? 0 }
   }
 
   const isGivenUp = ({ state: { waiting } }: Pair): boolean => !!waiting && clock.now() - waiting.since > GIVE_UP_MS

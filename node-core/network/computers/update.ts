@@ -47,6 +47,8 @@ const summary = z.object({
   newest: time.optional(),
   /** The number of chunks and files that it lacks. Releases up to 0.8.0 leave it out. */
   lacks: count.optional(),
+  /** Its release. Releases up to 0.9.0 leave it out. */
+  version: z.string().max(100).optional(),
   /** It knows of changes that did not arrive. */
   isBehind: z.boolean(),
   wanted,

@@ -56,4 +56,4 @@ export {
 } from './wire/periods.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'
 export { inviterIn, readShortInvite, SECRET_BYTES, type ShortInvite, shortLink } from './wire/short-invite.ts'
-export type { Addition } from './wire/support.ts'
+export { isOutdated } from './wire/support.ts'

@@ -1,4 +1,4 @@
-/** The account's computers that read its mailboxes. Nodes up to 0.2.0 never list themselves, and sync only over a connection. */
+/** The account's computers that read its mailboxes. */
 
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
@@ -15,7 +15,7 @@ const listingSchema = z.object({
   instance: did.optional(),
   /** Its vector clock when it was listed. */
   events: z.record(z.string(), count),
-  /** It applies a revoked device's kept changes, which releases up to 0.7.0 do not. */
+  /** Always true. Without it, release 0.9.0 says that this computer needs an update. */
   appliesKept: z.boolean().optional(),
 })
 /** By device. */

@@ -22,6 +22,7 @@ export interface PeopleDeps {
   delivery: Pick<
     Delivery,
     | 'activate'
+    | 'contact'
     | 'extend'
     | 'seemsOffline'
     | 'answer'

@@ -6,7 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { isFediverse } from '../../contract/social/actor-kind.ts'
-import { isDid } from '../../network/delivery/index.ts'
+import { isDid, isOutdated } from '../../network/delivery/index.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { blocked, followers, following, muted, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -46,6 +46,7 @@ export function relationHandlers(
         muted: mutes[n] ?? false,
         blocked: blocks[n] ?? false,
         lastHeard: (await delivery.lastHeard(account, id)) ?? null,
+        ...(id !== account && isOutdated(await delivery.contact(account, id)) && { outdated: true as const }),
       }
     }
     return await Promise.all(ids.map(one))

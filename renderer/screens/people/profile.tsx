@@ -69,6 +69,7 @@ function Person({ id, own }: { id: string; own: Profile }) {
       </header>
       {more && <MoreActions person={person} />}
       {bio && <p dir="auto">{bio}</p>}
+      {person.outdated && <p className={css.soft}>{text('trouble.outdated', { name })}</p>}
       {person.deltaChat ? (
         <PhoneFriend person={person} />
       ) : (

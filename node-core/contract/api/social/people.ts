@@ -33,6 +33,7 @@ const personDetails = person
     muted: z.boolean(),
     blocked: z.boolean(),
     lastHeard: time.nullable().describe('When their node last sent or answered something. Known on the home node only.'),
+    outdated: z.literal(true).optional().describe('When last heard from, their node ran a release before 0.9.0.'),
   })
   .meta({ id: 'PersonDetails' })
 export type PersonDetails = z.output<typeof personDetails>

@@ -18,7 +18,13 @@ export const supportedHere = [
   /** Takes the deletion of a chat message outside the chat's encryption, which a block does not stop. */
   'chat-delete',
 ] as const
-export type Addition = (typeof supportedHere)[number]
+
+/**
+ * Whether a card comes from a release before 0.9.0, which brought `chat-delete`. Cards state no version, since they are public.
+ * A card with the sequence 0 says nothing, because another of the account's computers signed it.
+ */
+export const isOutdated = (card: { supports?: readonly string[] | undefined; sequence: number } | undefined): boolean =>
+  card !== undefined && card.sequence > 0 && !card.supports?.includes('chat-delete')
 
 /** A malformed list is ignored, so that a later version can change it. */
 export const supportsSchema = z.array(z.string().max(32)).max(32).optional().catch(undefined)
