@@ -1,16 +1,15 @@
 /** Merges two versions of a share that two computers wrote without knowing of each other. Pure. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Conflict, TrackingRule } from '../../base/records/index.ts'
+import { selectionKeys, textKeys } from './restrictions.ts'
 import { mergePolicies, mergeRules } from './rules.ts'
 import type { Snapshot, StoredShare, Unapplied } from './stored-share.ts'
 
-const ownTexts = ['title', 'comment', 'warning'] as const
-
 /** The choices that decide which parts of a conversation are shared. */
-function selectionOf({ source, selection }: Snapshot): unknown {
-  const { items, omit, leaf, include, toolOutput, attachments, unchecked, summary, versions, pictures } = source
-  return { hash: selection.hash, items, omit, leaf, include, toolOutput, attachments, unchecked, summary, versions, pictures }
-}
+const selectionOf = ({ source, selection }: Snapshot): unknown => ({
+  hash: selection.hash,
+  ...Object.fromEntries(selectionKeys.map((key) => [key, source[key]])),
+})
 
 /** The losing version's restrictions that still have to be applied. None if that version did not change the content. */
 function unappliedOf(loser: StoredShare, winner: StoredShare, side: 'older' | 'newer', { changedBy }: Conflict): Unapplied[] {
@@ -19,7 +18,7 @@ function unappliedOf(loser: StoredShare, winner: StoredShare, side: 'older' | 'n
   if (!lost || !won || !mayHaveChanged('content')) return []
   if (lost.digest === won.digest && isDeepStrictEqual(lost.source, won.source)) return []
   // Text that was written in a draft was never confirmed.
-  const texts = loser.draft === winner.draft ? ownTexts.filter((field) => changedBy(field) === side) : []
+  const texts = loser.draft === winner.draft ? textKeys.filter((field) => changedBy(field) === side) : []
   const selects = mayHaveChanged('selection') && !isDeepStrictEqual(selectionOf(lost), selectionOf(won))
   const { source, content, truncated } = lost
   return [{ source, content, truncated, package: lost.package, texts, selects }]
@@ -29,7 +28,7 @@ export const shareRule: TrackingRule<StoredShare> = {
   fields: ({ snapshot }) => ({
     content: snapshot && [snapshot.digest, snapshot.source],
     selection: snapshot && selectionOf(snapshot),
-    ...Object.fromEntries(ownTexts.map((field) => [field, snapshot?.source[field]])),
+    ...Object.fromEntries(textKeys.map((field) => [field, snapshot?.source[field]])),
   }),
   combine(older, newer, conflict) {
     // Content that was edited in a draft was never confirmed, so it must not replace what another device sent.

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { commonContents, unitedSource } from './restrictions.ts'
+import { commonContents } from './common-contents.ts'
+import { unitedSource } from './restrictions.ts'
 
 const some = fc.option(fc.subarray(['a', 'b', 'c', 'd']), { nil: undefined })
 const flag = fc.option(fc.boolean(), { nil: undefined })
@@ -22,6 +23,20 @@ it('unites what two versions hide, and keeps only what both kept', () => {
     }),
     options,
   )
+})
+
+it('keeps the people whom either version asks for consent', () => {
+  const other = { source: { stakeholders: ['bo@example.org'] }, texts: [], selects: false }
+  expect(unitedSource({ stakeholders: ['cy@example.org'] }, other as never).stakeholders).toEqual([
+    'cy@example.org',
+    'bo@example.org',
+  ])
+})
+
+it('takes only the texts that the other version changed', () => {
+  const other = { source: { title: 'Theirs', comment: 'Theirs' }, texts: ['title', 'warning'], selects: false }
+  const own = { title: 'Own', comment: 'Own', warning: 'Own' }
+  expect(unitedSource(own, other as never)).toEqual({ title: 'Theirs', comment: 'Own' })
 })
 
 it('keeps exactly the units and files that both versions have', () => {
