@@ -13,7 +13,7 @@ import { showReplies } from './formats/shared/replies.ts'
 import { removeStrayMarkers } from './formats/shared/stray-markers.ts'
 import { noteUnknown, unknownIn } from './formats/shared/unknown.ts'
 import { lossesIn } from './lost-text.ts'
-import { recordOrigins } from './origins.ts'
+import { recordOriginals, recordOrigins } from './origins.ts'
 import { matchPositionalIds } from './positional-ids.ts'
 import { completeResults, stateFileOrigins } from './results/index.ts'
 import { activePath } from './rules.ts'
@@ -42,6 +42,7 @@ export async function finishConversation(
   stateSteps(conversation)
   completeResults(conversation)
   if (format?.source === 'vivim' && workOf(conversation)) recordOrigins(conversation)
+  if (conversation.source === 'chatgpt') recordOriginals(conversation)
   const endedCalls = program ? showReplies(conversation) : undefined
   const { findings, shapes }: Noticed = program ? unknownInSession(conversation, program, repaired) : { findings: [], shapes: [] }
   findings.push(...repaired)

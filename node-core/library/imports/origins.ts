@@ -96,6 +96,9 @@ const uuidAtEnd = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=\.jsonl$|$)/i
 
 /** The keys of the sessions of the same program that this one was forked from, or started by. */
 function forkedFrom({ source, key, extra = {}, messages }: Conversation): (Json | undefined)[] {
+  // “Branch in new chat” repeats the original's turns, and marks one of the messages.
+  if (source === 'chatgpt')
+    return messages.flatMap(({ extra }) => obj(extra?.['metadata'])?.['branching_from_conversation_id'] ?? [])
   if (source === 'codex') return [extra['forked_from_id'], extra['parent_thread_id'], obj(extra['history_base'])?.['thread_id']]
   if (source === 'claude-code')
     return [
@@ -145,15 +148,20 @@ function recordStart(conversation: Conversation, { start, branch, ...stated }: S
 export function recordOrigins(conversation: Conversation): void {
   const stated = workOf(conversation)?.folders(conversation)
   if (stated) recordStart(conversation, stated)
-  const { source, key, project, extra } = conversation
-  const workedIn = listFolders(foldersIn(conversation, stated ?? {}), project?.id)
+  const workedIn = listFolders(foldersIn(conversation, stated ?? {}), conversation.project?.id)
+  if (workedIn.length > 0) conversation.extra = { ...conversation.extra, workedIn }
+  const saved = savedSnippets(conversation)
+  if (saved.length > 0) conversation.extra = { ...conversation.extra, savedSnippets: saved }
+  recordOriginals(conversation)
+}
+
+/** Records the conversations that this one copies. Changes it in place. */
+export function recordOriginals(conversation: Conversation): void {
+  const { source, key, extra } = conversation
   const keys = new Set(forkedFrom(conversation).flatMap((one) => text(one) ?? []))
   keys.delete(key)
   const copyOf: JsonObject[] = [...keys].slice(0, MAX_ORIGINALS).map((one) => ({ source, key: one }))
   if (isCopy(conversation))
     copyOf.push(objects(extra?.['copyOf']).find((one) => one['source'] !== source) ?? { source: 'claude-code' })
-  if (workedIn.length > 0) conversation.extra = { ...conversation.extra, workedIn }
-  const saved = savedSnippets(conversation)
-  if (saved.length > 0) conversation.extra = { ...conversation.extra, savedSnippets: saved }
   if (copyOf.length > 0) conversation.extra = { ...conversation.extra, copyOf }
 }

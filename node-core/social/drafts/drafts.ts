@@ -1,7 +1,10 @@
+import { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { drafts } from '../../contract/api/social/drafts.ts'
+import { attempt } from '../../contract/attempt.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { isComputerLink } from '../../contract/pairing.ts'
 import { closedAmong, requireOpenPosts, type Scope } from '../../contract/scope.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
@@ -10,11 +13,22 @@ import { findPhrases } from '../../library/redaction/index.ts'
 interface Draft {
   text: string
   time: number
-  place: string
+  /** Absent in a draft from before 0.9.0. */
+  place?: string
 }
 
-/** The conversation that a draft of new notes belongs to. Empty for other drafts. */
-const conversationsOf = ({ place }: Pick<Draft, 'place'>): string[] => /^note ([a-z\d]{26})$/.exec(place)?.slice(1) ?? []
+const selection = z.object({ items: z.array(z.string()).optional() })
+/** The fields in which the share dialog's draft names conversations. Its highlight, title and hidden phrases quote them. */
+const shareDraft = z.object({ changes: selection, opening: z.object({ source: selection }).optional() })
+
+const notedAt = (place = ''): string[] => /^note ([a-z\d]{26})$/.exec(place)?.slice(1) ?? []
+
+/** The conversations that a draft of notes or of a share belongs to. Empty for other drafts. */
+function conversationsOf({ place, text }: Omit<Draft, 'time'>): string[] {
+  const { changes, opening } = shareDraft.safeParse(attempt(() => JSON.parse(text))).data ?? {}
+  const items = [...(changes?.items ?? []), ...(opening?.source.items ?? [])]
+  return [...new Set([...notedAt(place), ...items.map((item) => item.slice(0, 26))])]
+}
 
 /** Whether it holds a recovery phrase, or a link that invites, pairs or signs in. */
 function grantsAccess(draft: string): boolean {
@@ -26,34 +40,32 @@ function grantsAccess(draft: string): boolean {
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
 export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
-  const rules = {
-    subject: 'none',
-    time: ({ time }: Pick<Draft, 'time'>) => time,
-    limits: () => ({ items: 100, bytes: 4 * 1024 * 1024 }),
-  } as const
-  const posts = createCache<Omit<Draft, 'place'>>(context, { ...rules, name: 'drafts.item', source: 'post' })
-  // A note is deleted with its conversation, and so is its draft.
-  const notes = createCache<Draft>(context, {
-    ...rules,
-    name: 'drafts.note',
-    source: { conversations: conversationsOf, withoutText: (draft) => (draft.text ? { ...draft, text: '' } : draft) },
-  })
+  const cacheNamed = (name: string) =>
+    createCache<Draft>(context, {
+      name,
+      source: { conversations: conversationsOf, withoutText: (draft) => (draft.text ? { ...draft, text: '' } : draft) },
+      subject: 'none',
+      time: ({ time }) => time,
+      limits: () => ({ items: 100, bytes: 4 * 1024 * 1024 }),
+    })
+  const [posts, notes] = [cacheNamed('drafts.item'), cacheNamed('drafts.note')]
+  const cacheOf = (place: string) => (notedAt(place).length > 0 ? notes : posts)
 
-  /** Error: `not-found` if the place names a closed post or conversation. */
-  async function cacheOf(place: string, scope: Scope) {
+  /** Error: `not-found` if the place or its draft names a closed post or conversation. */
+  async function textAt(place: string, { account, scope }: { account: Did; scope: Scope }): Promise<string> {
     // A reply's place holds the id of its post.
     await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
-    if (conversationsOf({ place }).length === 0) return posts
-    if ((await closedAmong(await scope(), [{ place }], conversationsOf)).length > 0) throw new VivimError('not-found')
-    return notes
+    const text = (await cacheOf(place).get(account, place))?.text ?? ''
+    if ((await closedAmong(await scope(), [{ place, text }], conversationsOf)).length > 0) throw new VivimError('not-found')
+    return text
   }
   return {
     handlers: {
-      async 'drafts.get'({ place }, { account, scope }) {
-        return { text: (await (await cacheOf(place, scope)).get(account, place))?.text ?? '' }
-      },
-      async 'drafts.set'({ place, text }, { account, scope }) {
-        const cache = await cacheOf(place, scope)
+      'drafts.get': async ({ place }, call) => ({ text: await textAt(place, call) }),
+      async 'drafts.set'({ place, text }, call) {
+        // Whoever may not read a draft may not replace it.
+        await textAt(place, call)
+        const [{ account }, cache] = [call, cacheOf(place)]
         const draft = { text, place, time: context.clock.now() }
         // The earlier draft is deleted too, because it may hold the beginning of the recovery phrase or link.
         const withheld = grantsAccess(text)

@@ -5,6 +5,7 @@ import type { ConsentRequest, consents } from '../../contract/api/social/consent
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { closedPosts, requireOpenPosts } from '../../contract/scope.ts'
 import { textOf } from '../../contract/social/post.ts'
 import { withoutFileUrls } from '../../contract/social/share-package.ts'
 import { isDid } from '../../network/delivery/index.ts'
@@ -96,14 +97,20 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
   }
 
   return {
-    async 'consents.list'({ cursor, limit }, { account }) {
-      const { items, next } = pageThrough(await requests.all(account), cursor, limit)
+    async 'consents.list'({ cursor, limit }, { account, scope }) {
+      const closed = await closedPosts(scope)
+      // A quote repeats the text of its post, so the request is closed with it.
+      const open = (await requests.all(account)).filter(
+        ({ id, content }) => !closed.has(id) && !closed.has(content.quote?.id ?? ''),
+      )
+      const { items, next } = pageThrough(open, cursor, limit)
       return { items: await Promise.all(items.map((request) => viewOf(account, request))), next }
     },
-    'consents.answer': ({ share, answer, terms }, { account }) =>
+    'consents.answer': ({ share, answer, terms }, { account, scope }) =>
       exclusive(account, async () => {
         const request = await requests.get(account, share)
         if (!request) throw new VivimError('not-found')
+        await requireOpenPosts(scope, request.content.quote?.id)
         if (answer === 'granted' && terms && terms !== request.terms)
           throw new VivimError('conflict', 'The request has changed. Review it again.')
         const statement = await delivery.sign(account, consentStatement, { share, terms: request.terms, answer })

@@ -32,7 +32,7 @@ export const consents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
-    reads: 'nothing',
+    reads: 'library',
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
     output: pageOf(consentRequest),
     errors: [],
