@@ -1,7 +1,7 @@
 /** The node API client. Routes, inputs and outputs come from the contract. */
 import { z } from 'zod'
 import { live } from '../node-core/contract/api/live.ts'
-import { catalogue, type ErrorCode, VivimError } from '../node-core/contract/errors.ts'
+import { catalogue, type ErrorCode, isVivimError, VivimError } from '../node-core/contract/errors.ts'
 import { readEvents, toRequest } from '../node-core/contract/http/request.ts'
 import type { Method, Output } from '../node-core/contract/method.ts'
 import { chunksOf } from './connection/streams.ts'
@@ -101,7 +101,11 @@ export async function requestJson<M extends Method>(
   token?: string,
   signal?: AbortSignal,
 ): Promise<Output<M>> {
-  const response = await send(fetch, method, input, 'application/json', token, signal)
+  const response = await send(fetch, method, input, 'application/json', token, signal).catch((error: unknown) => {
+    // The schema's findings become the cause, so that the window can translate them.
+    if (!isVivimError(error, 'bad-request')) throw error
+    throw new VivimError(error.code, error.detail, { cause: method.input.safeParse(input).error })
+  })
   return parseResponse(method, await response.json().catch(() => undefined))
 }
 

@@ -1,10 +1,12 @@
+import { useRef } from 'react'
 import { agentNames, agents, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
 import { projects } from '../../node-core/contract/api/library/projects.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { continuationBudgets } from '../../node-core/contract/library/continuation.ts'
 import { useText } from '../app/language/language.tsx'
 import { useAgentSetups } from '../queries/agents.ts'
-import { useItems, useSnapshot, useWrite } from '../queries/api.ts'
+import { useItems, useSnapshot } from '../queries/api.ts'
+import { useWrite } from '../queries/write.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
 import { ContinueOnSite, Cut } from './continue-on-site.tsx'
@@ -24,10 +26,23 @@ export default function ContinueDialog({ id, leaf, isPost = false, original, clo
   // Preparing a post saves it to the library, so a post is prepared only on a click. A conversation is prepared again when the
   // user answers a privacy question, because the answer may allow it.
   const loaded = useSnapshot(`continuation ${questions.length}`, agents['continuations.prepare'], input, { enabled: !isPost })
-  const asked = useWrite(agents['continuations.prepare'])
-  const { data: prepared, error } = isPost ? asked : loaded
-  const prepare = async () => (asked.isPending ? undefined : await asked.mutateAsync(input).catch(() => undefined))
-  const session = useWrite(agents['agents.continue'])
+  const answer = useRef<typeof loaded.data>(undefined)
+  // The clipboard needs the text soon after the press, so this waits for no reload.
+  const asked = useWrite(agents['continuations.prepare'], {
+    reload: false,
+    done(prepared) {
+      answer.current = prepared
+    },
+  })
+  const { data: prepared, error } = isPost ? { data: asked.answer, error: asked.error } : loaded
+  const prepare = async () => (!asked.isPending && (await asked.run(input)) ? answer.current : undefined)
+  const session = useWrite(
+    async (call, program: (typeof continuingPrograms)[number]) => ({
+      ...(await call(agents['agents.continue'], { id, leaf, program })),
+      program,
+    }),
+    { reload: false },
+  )
   // Hosted users and limited devices may not write to the node's computer, and get no list.
   const setups = useAgentSetups().data?.items ?? []
   const programs = continuingPrograms.filter((program) => setups.some(({ target, found }) => target === program && found))
@@ -47,33 +62,33 @@ export default function ContinueDialog({ id, leaf, isPost = false, original, clo
       {!isPost && questions.length > 0 && isVivimError(error, 'not-found') ? (
         <PrivateQuestions />
       ) : (
-        (!isReady || error) && <Pending error={error} />
+        (!isReady || Boolean(error)) && <Pending error={error} />
       )}
       {isReady && programs.length > 0 && (
         <>
           <p>{text('agents.continue.agents')}</p>
           <Actions>
             {programs.map((program) => (
-              <Button key={program} disabled={session.isPending} onClick={() => session.mutate({ id, leaf, program })}>
+              <Button key={program} disabled={session.isPending} onClick={() => session.run(program)}>
                 {agentNames[program]}
               </Button>
             ))}
           </Actions>
         </>
       )}
-      {session.error && <ErrorNotice error={session.error} />}
-      {session.data && (
+      <ErrorNotice error={session.error} />
+      {session.answer && (
         <>
           <p role="status">{text('agents.continue.command')}</p>
-          <CodeLine line={session.data.command} />
-          <Cut {...session.data} />
+          <CodeLine line={session.answer.command} />
+          <Cut {...session.answer} />
           <HelpText>
-            {text('agents.continue.note')} {session.variables.program === 'opencode' && text('agents.continue.note.opencode')}
+            {text('agents.continue.note')} {session.answer.program === 'opencode' && text('agents.continue.note.opencode')}
           </HelpText>
         </>
       )}
       <div className={dialog.actions}>
-        {session.data && <CopyButton content={session.data.command} wide />}
+        {session.answer && <CopyButton content={session.answer.command} wide />}
         <Button onClick={close}>{text('app.done')}</Button>
       </div>
     </Modal>

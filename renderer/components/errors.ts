@@ -27,7 +27,7 @@ const bySubject = {
   invite: { 'invite-used': 'friends.refused.used', 'invite-expired': 'friends.refused.expired' },
   picture: { 'unsupported-media-type': 'places.error.picture', 'too-large': 'places.error.picture' },
 } as const satisfies Record<string, Partial<Record<ErrorCode, MessageId>>>
-type Subject = keyof typeof bySubject
+export type Subject = keyof typeof bySubject
 
 /** Tells the error notices inside it what they are about. */
 export const ErrorSubject = createContext<Subject | undefined>(undefined)

@@ -3,7 +3,8 @@ import { type Circle, circles } from '../../node-core/contract/api/social/circle
 import { feed } from '../../node-core/contract/api/social/feed.ts'
 import { notifications } from '../../node-core/contract/api/social/notifications.ts'
 import { useEntryState } from '../app/entry-state.ts'
-import { useProfile, useRead, useWrite } from './social.ts'
+import { useProfile, useRead } from './social.ts'
+import { useWrite } from './write.ts'
 
 /** The circles that the user is a member of. Undefined while they load. */
 export function useJoinedCircles(): Circle[] | undefined {
@@ -20,7 +21,7 @@ export function useMarkSeen(circle: string): string | undefined {
   const { data, isFetching } = useRead(feed['feed.unread'], {})
   const [visit, begin] = useEntryState<{ oldest: string | undefined } | undefined>('unread', undefined)
   if (!visit && data && (!isFetching || data.circles?.[circle])) begin({ oldest: data.oldest?.[circle] })
-  const { mutate } = useWrite(feed['feed.mark-seen'])
+  const { run: markSeen } = useWrite(feed['feed.mark-seen'], { background: true })
   const unread = data?.circles?.[circle]
   // Only the newest posts are counted, but an older one that arrives late also makes a notification.
   const latest = useRead(notifications['notifications.list'], { limit: 1 }).data?.items[0]
@@ -28,11 +29,11 @@ export function useMarkSeen(circle: string): string | undefined {
   useEffect(() => {
     if (!unread && !notice) return
     const mark = (): void => {
-      if (document.visibilityState !== 'hidden') mutate({ circle })
+      if (document.visibilityState !== 'hidden') void markSeen({ circle })
     }
     mark()
     document.addEventListener('visibilitychange', mark)
     return () => document.removeEventListener('visibilitychange', mark)
-  }, [circle, unread, notice, mutate])
+  }, [circle, unread, notice, markSeen])
   return visit?.oldest
 }

@@ -1,6 +1,6 @@
 /** Pages of the feed that keep their posts, so that a reload changes counts and removes posts but never moves the rest. */
 
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { MAX_KNOWN_ITEMS } from '../../node-core/contract/api/fields.ts'
 import { type FeedItem, feed, inCards } from '../../node-core/contract/api/social/feed.ts'
@@ -10,7 +10,8 @@ import { occursIn } from '../../node-core/contract/subjects.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useOffline } from '../app/offline-context.tsx'
 import { type Cards, type CardsInput, readCards } from '../read-cards.ts'
-import { keyOf, readOptions, useCaughtUp } from './api.ts'
+import { keyOf, readOptions } from './api.ts'
+import { useWrite } from './write.ts'
 
 export interface FeedFilter {
   person?: string
@@ -112,14 +113,14 @@ export function useThread(id: string) {
 type Reaction = 'feed.like' | 'feed.unlike' | 'feed.reshare' | 'feed.unreshare'
 
 /** Likes or reshares, or takes that back. A post's counts show from the answer, and a reply's once its thread is reloaded. */
-export function useReaction(id: string) {
-  const { call } = useClient()
+export function useReaction(id: string, isReply = false) {
   const queries = useQueryClient()
-  const caughtUp = useCaughtUp()
-  return useMutation({
-    mutationFn: (reaction: Reaction) => call(feed[reaction], { id, cards: true }),
-    async onSuccess(answer) {
-      if (answer.id !== id) return await caughtUp()
+  return useWrite((call, reaction: Reaction) => call(feed[reaction], { id, cards: true }), {
+    about: 'post',
+    reload: isReply,
+    answered(answer) {
+      // A phone's queued reaction has no answer. Its copy shows it.
+      if (answer.id !== id) return
       const { liked, likes, reshared, reshares } = answer
       // A changed card is no longer the version that the node gave.
       const change = (post: FeedItem): FeedItem => ({ ...post, liked, likes, reshared, reshares, version: undefined })

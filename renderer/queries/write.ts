@@ -2,13 +2,14 @@
 import { use, useEffect, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import type { z } from 'zod'
+import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { useText } from '../app/language/language.tsx'
 import type { Call } from '../client.ts'
-import { ErrorSubject, errorText, isShown } from '../components/errors.ts'
+import { ErrorSubject, errorText, isShown, type Subject } from '../components/errors.ts'
 import { type Toast, useToast } from '../components/overlays/toasts.tsx'
 import { isUnsent } from '../offline/social/unsent.ts'
-import { inTurn, isSame, type KeyedCall, markWriting, WritesContext, withFindings, withKeys } from './writes.ts'
+import { inTurn, isSame, type KeyedCall, markWriting, WritesContext, withKeys } from './writes.ts'
 
 export interface WriteOptions<Input, Answer> {
   /** Shows the change before the answer. The function that it returns undoes that after a failure. */
@@ -19,8 +20,12 @@ export interface WriteOptions<Input, Answer> {
   confirm?: ((answer: Answer, input: Input) => string | Toast | undefined | false) | undefined
   /** Runs once the screen shows the change, unless the user has left. For closing, navigating and the clipboard. */
   done?: ((answer: Answer, input: Input) => unknown) | undefined
+  /** Replaces the words which say that a phone's write waits for its computer. */
+  waiting?: string | undefined
   /** Runs after a failure. The error is shown in any case. */
   failed?: ((error: unknown, input: Input) => unknown) | undefined
+  /** What the write is about, for the words of an error's toast. By default, the surrounding `ErrorSubject`. */
+  about?: Subject | undefined
   /** Writes with the same queue are sent in order. Each hook is a queue of its own by default. */
   queue?: string | undefined
   /** False if the answer is all that the screen needs, or if nothing is changed. */
@@ -95,7 +100,7 @@ export function useWrite<Input, Answer>(
         undo = options.optimistic?.(input)
         answer = await inTurn(writes, options.queue ?? latest, async () => {
           shown = writes.begin()
-          const call = withKeys(withFindings(writes.client.call), failedCalls, made)
+          const call = withKeys(writes.client.call, failedCalls, made)
           return typeof work === 'function' ? await work(call, input) : ((await call(work, input as never)) as Answer)
         })
         failedCalls = []
@@ -105,18 +110,21 @@ export function useWrite<Input, Answer>(
         options.failed?.(error, input)
         flushSync(() => end({ ...untried, error }))
         const link = location.pathname !== pathname && { link: { to: pathname + search, words: text('app.broken.back') } }
-        if (!options.background && !isShown(error)) toast({ words: errorText(error, text, subject), isError: true, ...link })
+        const isAway = writes.isAway() && isVivimError(error, 'unavailable')
+        const words = isAway ? text('phone.needs-computer') : errorText(error, text, options.about ?? subject)
+        if (!options.background && !isShown(error)) toast({ words, isError: true, ...link })
         // The node may have made the change, or a part of it.
         if (reloads) await shown?.('failed')
         return false
       }
       const wasMounted = isMounted.current
-      const waits = !options.background && (isUnsent(Object(answer)) || (reloads && writes.isAway()))
+      // A write whose answer is all that the screen needs shows there that it waits.
+      const waits = reloads && (isUnsent(Object(answer)) || writes.isAway())
       try {
         options.answered?.(answer, input)
         const given = options.confirm?.(answer, input)
         const confirmation = typeof given === 'string' ? { words: given } : given
-        if (waits) toast({ ...confirmation, isBrief: false, words: text('form.waits') })
+        if (waits) toast({ ...confirmation, isBrief: false, words: options.waiting ?? text('form.waits') })
         else if (confirmation) toast(confirmation)
         if (reloads) await shown?.('answered')
       } finally {

@@ -74,15 +74,6 @@ export const withKeys = (call: Call, failed: readonly KeyedCall[], made: KeyedCa
     }
   }) as Call
 
-/** A `call` whose refusal of malformed input has the schema's findings as its cause, so that they can be translated. */
-export const withFindings =
-  (call: Call): Call =>
-  (method, input, signal) =>
-    call(method, input, signal).catch((error: unknown) => {
-      const cause = isVivimError(error, 'bad-request') && method.input.safeParse(input).error
-      throw cause ? new VivimError('bad-request', undefined, { cause }) : error
-    })
-
 /** Starts `work` once the earlier work of this queue has ended. With none, it starts within the press, as the clipboard requires. */
 export function inTurn<Result>({ lastInQueue }: Writes, queue: unknown, work: () => Promise<Result>): Promise<Result> {
   const result = lastInQueue.get(queue)?.then(work) ?? work()

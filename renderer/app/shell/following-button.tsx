@@ -3,7 +3,8 @@ import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
 import { shareUpdates } from '../../../node-core/contract/api/social/share-updates.ts'
 import { isReady, sendWaiting } from '../../components/social/updates/send-waiting.ts'
-import { useAction, useRead } from '../../queries/api.ts'
+import { useRead } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { useText } from '../language/language.tsx'
 import css from './following-button.module.css'
 
@@ -14,7 +15,8 @@ export default function FollowingButton() {
   const text = useText()
   const [path] = useLocation()
   const [openAt, setOpenAt] = useState<string>()
-  const { mutate, isPending } = useAction()
+  // After a failure, the dialog shows what waits now.
+  const { run, isPending } = useWrite(sendWaiting, { failed: () => setOpenAt(path) })
   const items = useRead(shareUpdates['shares.following'], {}).data?.items.filter(({ ended }) => ended !== 'quiet') ?? []
   if (openAt !== undefined && (openAt !== path || items.length === 0)) setOpenAt(undefined)
   if (items.length === 0) return null
@@ -40,8 +42,7 @@ export default function FollowingButton() {
           className={`${css.button} ${css.send}`}
           title={ready.title ?? undefined}
           aria-busy={isPending}
-          // After a failure, the dialog shows what waits now.
-          onClick={() => isPending || mutate((call) => sendWaiting(call, ready), { onError: () => setOpenAt(path) })}
+          onClick={() => isPending || run(ready)}
         >
           {text('updates.send', { count: ready.waiting?.messages ?? 0 })}
         </button>

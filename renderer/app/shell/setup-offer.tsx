@@ -1,12 +1,12 @@
-/** Offers a newly paired device to install the app and to turn on notifications. */
-import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { push } from '../../../node-core/contract/api/social/push.ts'
 import { Button } from '../../components/button.tsx'
+import { useShownError } from '../../components/errors.ts'
 import { isInstalled, needsHomeScreen, promptToInstall } from '../../device/install-prompt.ts'
 import { canPush } from '../../offline/push.ts'
 import { useRead } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { PushError, useSubscribe } from '../../screens/settings/push.tsx'
 import { useText } from '../language/language.tsx'
 import css from './computer-away.module.css'
@@ -18,8 +18,9 @@ export default function SetupOffer({ close }: { close(): void }) {
   // The browser asks for its permission only right after a press, so the key is read before.
   const { data } = useRead(push['push.get'], {}, { enabled: mayAsk })
   const subscribe = useSubscribe()
-  const notify = useMutation({ mutationFn: (publicKey: string) => subscribe(publicKey, false) })
-  const offersPush = data && !data.subscription && !notify.isSuccess
+  const notify = useWrite((_, publicKey: string) => subscribe(publicKey, false))
+  useShownError(notify.error)
+  const offersPush = data && !data.subscription && !notify.isDone
   const [path] = useLocation()
   if ((install === 'done' && !offersPush) || (path !== '/' && path !== '/feed')) return null
   async function ask(): Promise<void> {
@@ -31,11 +32,11 @@ export default function SetupOffer({ close }: { close(): void }) {
       <p aria-live="polite">
         {text(install === 'by-menu' ? `phone.offer.${needsHomeScreen() ? 'ios' : 'menu'}` : 'phone.offer.text')}
       </p>
-      {notify.error && <PushError error={notify.error} />}
+      {notify.error instanceof Error && <PushError error={notify.error} />}
       <div>
         {install === 'offered' && <Button onClick={() => void ask()}>{text('phone.offer.install')}</Button>}
         {offersPush && (
-          <Button disabled={notify.isPending} onClick={() => notify.mutate(data.publicKey)}>
+          <Button disabled={notify.isPending} onClick={() => notify.run(data.publicKey)}>
             {text('phone.offer.push')}
           </Button>
         )}

@@ -1,19 +1,20 @@
 /** Asks before conversations are deleted. It lists their copies, and removes those that the user ticks. */
-import { useMutation } from '@tanstack/react-query'
+
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { conversations as library } from '../../../node-core/contract/api/library/conversations.ts'
 import { deleting, type Remains } from '../../../node-core/contract/api/library/deleting.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { ignoreErrors } from '../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useSnapshot } from '../../queries/api.ts'
-import { useDelete } from '../../queries/library/conversations.ts'
+import { useWrite } from '../../queries/write.ts'
+import { Checkbox } from '../forms/fields.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import ConfirmDialog from '../overlays/confirm-dialog.tsx'
-import { useToast } from '../overlays/toasts.tsx'
-import { Checkbox } from '../social/controls.tsx'
+import { revokeShares, useOpenLinksWarning } from '../social/revoking.ts'
 import { audienceName } from '../social/updates/audience-name.ts'
 import css from './deletion-dialog.module.css'
 import { UpgradeCopy } from './upgrade-copy.tsx'
@@ -30,9 +31,6 @@ interface DeletionProps {
 export default function DeletionDialog({ conversations, busy, error, confirm, close }: DeletionProps) {
   const text = useText()
   const intl = useIntl()
-  const { call } = useClient()
-  const toast = useToast()
-  const { mutateAsync: remove } = useDelete()
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set())
   const tickedOf = <Id extends string>(items: readonly { id: Id }[] = []): Id[] =>
     items.flatMap(({ id }) => (ticked.has(id) ? id : []))
@@ -55,24 +53,17 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
   )
   const audiences = new Map(live.data?.items.map((share) => [share.id, audienceName(share, text, intl)]))
 
-  const removing = useMutation({
-    async mutationFn() {
-      const hosts = new Set<string>()
-      for (const share of tickedOf(all.data?.drafts)) await call(shares['shares.revoke'], { share })
-      for (const share of tickedOf(all.data?.shares)) {
-        await call(shares['shares.revoke'], { share })
-        const { hostedLink } = await call(shares['shares.get'], { share })
-        for (const url of hostedLink?.deletingFrom ?? []) hosts.add(new URL(url).host)
-      }
-      if (hosts.size > 0)
-        toast({
-          words: text('links.deleting', { host: intl.formatList([...hosts]) }),
-          link: { to: '/shares', words: text('social.nav.shares') },
-        })
-      for (const copy of copies) await remove(copy)
+  const warnOfLinks = useOpenLinksWarning()
+  const removing = useWrite(
+    async (call) => {
+      const hosts = await revokeShares(call, [...tickedOf(all.data?.drafts), ...tickedOf(all.data?.shares)])
+      for (const conversation of copies)
+        await call(library['conversations.delete'], { conversation }).catch(ignoreErrors('not-found'))
+      return hosts
     },
-    onSuccess: confirm,
-  })
+    // The deletion that follows waits for the reloads.
+    { reload: false, confirm: warnOfLinks, answered: () => confirm() },
+  )
   const count = conversations.length
   const failure = error ?? removing.error ?? all.error
   const list = { ticked, setTicked }
@@ -82,7 +73,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       action={text('library.delete.action')}
       danger
       busy={busy || removing.isPending || all.isFetching}
-      confirm={() => removing.mutate()}
+      confirm={() => removing.run()}
       close={close}
     >
       {count === 1 && (
@@ -97,7 +88,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       {!!all.data?.messages && <p>{text('library.delete.messages', { count: all.data.messages })}</p>}
       <p>{text('library.delete.backups')}</p>
       <UpgradeCopy />
-      {!!failure && <ErrorNotice error={failure} />}
+      <ErrorNotice error={failure} />
     </ConfirmDialog>
   )
 }

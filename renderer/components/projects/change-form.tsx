@@ -1,19 +1,15 @@
 /** A form for a change of projects. It shows what the change would do to Private, shares and tokens before it is made. */
-import { useMutation } from '@tanstack/react-query'
+
 import type { ReactNode } from 'react'
 import { useIntl } from 'react-intl'
 import type { z } from 'zod'
 import { type ProjectChange, projects } from '../../../node-core/contract/api/library/projects.ts'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useSnapshot } from '../../queries/api.ts'
-import { useReloadProjects } from '../../queries/library/projects.ts'
-import { Button } from '../button.tsx'
-import { handleSubmit } from '../forms/handle-submit.ts'
+import { ActionButton } from '../forms/action-button.tsx'
+import { Form } from '../forms/form.tsx'
 import { ErrorNotice, Notice } from '../notice.tsx'
-import dialog from '../overlays/dialog.module.css'
-import { ActionButton } from '../social/controls.tsx'
+import { revokeShares, useOpenLinksWarning } from '../social/revoking.ts'
 import css from '../social/social.module.css'
 
 type ChangeName = `projects.${'update' | 'merge' | 'move' | 'set-private'}`
@@ -40,45 +36,39 @@ export function ChangeForm<Name extends ChangeName>({
   children,
 }: ChangeFormProps<Name>) {
   const text = useText()
-  const { call } = useClient()
-  const reload = useReloadProjects()
   const method = projects[name as ChangeName]
   const given = input as z.input<typeof method.input>
   const preview = useSnapshot(name, method, { ...given, preview: true }, { enabled: input !== undefined })
   const lift = preview.data?.liftsPrivate === true
   const regroups =
     (name === 'projects.move' || name === 'projects.merge') && preview.data && preview.data.project?.rule !== 'private'
-  const change = useMutation({
-    mutationFn: () => call(method, { ...given, ...more, lift }),
-    async onSuccess() {
-      await reload()
-      done()
-    },
-    onError: () => preview.refetch(),
-  })
-  const error = change.error ?? preview.error
   return (
-    <form className={css.stack} onSubmit={handleSubmit(() => change.mutate())}>
+    <Form
+      keep
+      method={method}
+      submit={lift ? text('projects.lift') : submit}
+      kind={lift ? 'danger' : 'primary'}
+      disabled={!preview.data}
+      cancel={close}
+      action={(call) => call(method, { ...given, ...more, lift })}
+      done={done}
+      failed={() => preview.refetch()}
+    >
       {children}
       <div className={css.stack} aria-live="polite">
         {preview.data && <Effects change={preview.data} revoked={preview.refetch} />}
         {regroups && !!preview.data?.project?.repositories.length && <Notice>{text('projects.effect.sessions')}</Notice>}
         {regroups && <p className={css.soft}>{text('projects.effect.assistants')}</p>}
       </div>
-      {error && <ErrorNotice error={error} />}
-      <div className={dialog.actions}>
-        <Button onClick={close}>{text('app.cancel')}</Button>
-        <Button kind={lift ? 'danger' : 'primary'} type="submit" disabled={!preview.data || change.isPending}>
-          {lift ? text('projects.lift') : submit}
-        </Button>
-      </div>
-    </form>
+      <ErrorNotice error={preview.error} />
+    </Form>
   )
 }
 
 function Effects({ change, revoked }: { change: ProjectChange; revoked(): Promise<unknown> }) {
   const text = useText()
   const intl = useIntl()
+  const warnOfLinks = useOpenLinksWarning()
   return (
     <>
       {change.liftsPrivate && <Notice kind="warning">{text('projects.effect.lifted', { count: change.lifted })}</Notice>}
@@ -101,10 +91,13 @@ function Effects({ change, revoked }: { change: ProjectChange; revoked(): Promis
           <div>
             <ActionButton
               label={text('redaction.revoke')}
-              action={async (call) => {
-                for (const { id } of change.shares) await call(shares['shares.revoke'], { share: id })
-                await revoked()
-              }}
+              action={(call) =>
+                revokeShares(
+                  call,
+                  change.shares.map(({ id }) => id),
+                ).finally(revoked)
+              }
+              confirm={warnOfLinks}
             />
           </div>
         </Notice>

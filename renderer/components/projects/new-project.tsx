@@ -1,21 +1,20 @@
 import { projects } from '../../../node-core/contract/api/library/projects.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Modal } from '../overlays/modal.tsx'
-import { Field, Form } from '../social/controls.tsx'
+import { Field } from '../forms/fields.tsx'
+import { FormDialog } from '../forms/form-dialog.tsx'
 
 export default function NewProject({ created, close }: { created(id: string): void; close(): void }) {
   const text = useText()
   return (
-    <Modal title={text('projects.new')} close={close}>
-      <Form
-        submit={text('projects.create')}
-        action={async (call, field) => {
-          created((await call(projects['projects.create'], { name: field('name') })).id)
-          close()
-        }}
-      >
-        <Field label={text('projects.name')} name="name" required maxLength={200} data-autofocus />
-      </Form>
-    </Modal>
+    <FormDialog
+      title={text('projects.new')}
+      close={close}
+      submit={text('projects.create')}
+      method={projects['projects.create']}
+      action={(call, field) => call(projects['projects.create'], { name: field('name') })}
+      done={({ id }) => created(id)}
+    >
+      <Field label={text('projects.name')} name="name" required data-autofocus />
+    </FormDialog>
   )
 }

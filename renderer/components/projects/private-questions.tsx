@@ -2,10 +2,9 @@ import { Link } from 'wouter'
 import { type Project, projects, type Question } from '../../../node-core/contract/api/library/projects.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useItems } from '../../queries/api.ts'
-import { useReloadProjects } from '../../queries/library/projects.ts'
 import { sourceName } from '../format/source-name.ts'
+import { ActionButton } from '../forms/action-button.tsx'
 import { Notice } from '../notice.tsx'
-import { ActionButton } from '../social/controls.tsx'
 import social from '../social/social.module.css'
 import css from './projects.module.css'
 
@@ -19,7 +18,6 @@ const isAbout = ({ id, rule, folders, repositories }: Project, { reason, project
 /** Asks about what is closed to assistants because it may be private, one question at a time. */
 export default function PrivateQuestions({ about }: { about?: Project }) {
   const text = useText()
-  const reload = useReloadProjects()
   const all = useItems(projects['projects.questions'], { fresh: true }).data ?? []
   const [question, ...others] = all.filter((one) => !about || isAbout(about, one))
   if (!question) return null
@@ -30,9 +28,7 @@ export default function PrivateQuestions({ about }: { about?: Project }) {
       label={text(
         isPrivate ? (reason === 'download' ? 'projects.private.make' : 'projects.question.keep') : 'projects.question.open',
       )}
-      action={async (call) => {
-        await call(projects['projects.answer'], { question: id, private: isPrivate, lift: !isPrivate }).finally(reload)
-      }}
+      action={(call) => call(projects['projects.answer'], { question: id, private: isPrivate, lift: !isPrivate })}
     />
   )
   return (

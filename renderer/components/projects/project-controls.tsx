@@ -1,17 +1,19 @@
 /** Renames a project, sets its rule, and merges it into another. */
-import { useId, useState } from 'react'
+import { useState } from 'react'
 import { type Project, projectRules, projects } from '../../../node-core/contract/api/library/projects.ts'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
-import { useProjects, useReloadProjects } from '../../queries/library/projects.ts'
+import { useProjects } from '../../queries/library/projects.ts'
 import { Button } from '../button.tsx'
+import { Choice } from '../forms/choice.tsx'
+import { Field, Select } from '../forms/fields.tsx'
+import { Form } from '../forms/form.tsx'
 import { Modal } from '../overlays/modal.tsx'
-import { Field, Form, Pending, Select } from '../social/controls.tsx'
+import { Pending } from '../social/controls.tsx'
 import css from '../social/social.module.css'
 import { ChangeForm } from './change-form.tsx'
 import { distinctNames, projectName } from './names.ts'
-import own from './projects.module.css'
 
 interface Props {
   project: Project
@@ -36,14 +38,14 @@ export function ProjectControls({ project }: { project: Project }) {
 /** For a project whose export gave no name. */
 export function NameRequest({ project }: { project: Project }) {
   const text = useText()
-  const reload = useReloadProjects()
   return (
     <div className={css.card}>
       <Form
         submit={text('projects.save')}
-        action={(call, field) => call(projects['projects.update'], { project: project.id, name: field('name') }).then(reload)}
+        action={(call, field) => call(projects['projects.update'], { project: project.id, name: field('name') })}
+        method={projects['projects.update']}
       >
-        <Field label={text('projects.unnamed.ask')} name="name" required maxLength={200} />
+        <Field label={text('projects.unnamed.ask')} name="name" required />
       </Form>
     </div>
   )
@@ -51,7 +53,6 @@ export function NameRequest({ project }: { project: Project }) {
 
 function Settings({ project, close }: Props) {
   const text = useText()
-  const group = useId()
   const [name, setName] = useState(project.name ?? '')
   const [rule, setRule] = useState(project.rule)
   const [circle, setCircle] = useState(project.circle ?? '')
@@ -68,17 +69,17 @@ function Settings({ project, close }: Props) {
         done={close}
         close={close}
       >
-        <Field label={text('projects.name')} maxLength={200} value={name} onChange={({ target }) => setName(target.value)} />
-        <fieldset className={css.group}>
-          <legend>{text('projects.rule')}</legend>
-          {projectRules.map((one) => (
-            <label key={one} className={own.rule}>
-              <input type="radio" name={group} checked={one === rule} onChange={() => setRule(one)} />
-              <span>{text(`projects.rule.${one}`)}</span>
-              <span className={css.soft}>{text(`projects.rule.${one}.text`)}</span>
-            </label>
-          ))}
-        </fieldset>
+        <Field label={text('projects.name')} name="name" value={name} onChange={({ target }) => setName(target.value)} />
+        <Choice
+          label={text('projects.rule')}
+          value={rule}
+          change={setRule}
+          options={projectRules.map((value) => ({
+            value,
+            label: text(`projects.rule.${value}`),
+            more: text(`projects.rule.${value}.text`),
+          }))}
+        />
         {rule === 'offer' &&
           (joined?.length === 0 ? (
             <p>{text('projects.circle.none')}</p>

@@ -1,7 +1,10 @@
 import type { ShareSource } from '../../../node-core/contract/api/social/shares.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
+import { Disclosure } from '../forms/disclosure.tsx'
+import { Checkbox, Field } from '../forms/fields.tsx'
+import { limitOf } from '../forms/limits.ts'
 import { Rare } from '../more.tsx'
-import { Checkbox, Field, Fold } from './controls.tsx'
 import { toggled } from './share-policy.tsx'
 
 export const includesOtherParts = ({ attachments, include }: ShareSource): boolean =>
@@ -18,7 +21,7 @@ export function ContentOptions({ source, change }: { source: ShareSource; change
       <Rare shown={Boolean(source.warning)}>
         <Field
           label={text('social.share.warning')}
-          maxLength={500}
+          limit={limitOf(shares['shares.create'], 'warning')}
           value={source.warning ?? ''}
           onChange={({ target }) => change({ warning: target.value })}
         />
@@ -36,7 +39,7 @@ export function ContentOptions({ source, change }: { source: ShareSource; change
             onChange={({ target }) => change({ include: target.checked ? [...steps] : [] })}
           />
           {include.length > 0 && (
-            <Fold title={text('social.details')} isSet={include.some((kind) => kind === 'system' || kind === 'hidden')}>
+            <Disclosure title={text('social.details')} isSet={include.some((kind) => kind === 'system' || kind === 'hidden')}>
               {([...steps, 'system', 'hidden'] as const).map((kind) => (
                 <Checkbox
                   key={kind}
@@ -45,7 +48,7 @@ export function ContentOptions({ source, change }: { source: ShareSource; change
                   onChange={() => change({ include: toggled(include, kind) })}
                 />
               ))}
-            </Fold>
+            </Disclosure>
           )}
         </div>
       </Rare>

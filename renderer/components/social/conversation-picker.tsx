@@ -8,9 +8,10 @@ import { useText } from '../../app/language/language.tsx'
 import { useSnapshot } from '../../queries/social.ts'
 import { PasteForm } from '../../screens/imports/paste-form.tsx'
 import { Button } from '../button.tsx'
+import { Field } from '../forms/fields.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { Modal } from '../overlays/modal.tsx'
-import { Field, Pending } from './controls.tsx'
+import { Pending } from './controls.tsx'
 import own from './share.module.css'
 import css from './social.module.css'
 
@@ -26,7 +27,7 @@ export function ConversationPicker({ title, pick, close }: { title: string; pick
       <Field
         label={text('app.search')}
         type="search"
-        maxLength={1000}
+        limit={1000}
         value={query}
         onChange={({ target }) => setQuery(target.value)}
       />

@@ -4,10 +4,8 @@ import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { MentionLink } from '../../../node-core/view/markdown/mentions.ts'
-import { useText } from '../../app/language/language.tsx'
-import { useRead, useWrite } from '../../queries/social.ts'
-import { errorText } from '../notice.tsx'
-import { useToast } from '../overlays/toasts.tsx'
+import { useRead } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { personNamed } from './mention-names.ts'
 import { profilePath } from './person.tsx'
 
@@ -23,12 +21,11 @@ const Reader = ({ post, name }: { post: string; name: string }) => (
 
 /** An unknown address is looked up only on a press, because that contacts a host which the writer chose. */
 export function Mention({ name, among }: { name: string; among: readonly Person[] }) {
-  const text = useText()
-  const toast = useToast()
   const [, navigate] = useLocation()
   const lookUp = useWrite(people['people.lookup'], {
-    onSuccess: ({ id }) => navigate(profilePath(id)),
-    onError: (error) => toast({ words: errorText(error, text, 'person') }),
+    about: 'person',
+    reload: false,
+    done: ({ id }) => navigate(profilePath(id)),
   })
   const person = personNamed(name, among)
   if (person)
@@ -44,7 +41,7 @@ export function Mention({ name, among }: { name: string; among: readonly Person[
       dir="ltr"
       onClick={(event) => {
         event.preventDefault()
-        lookUp.mutate({ who: name })
+        void lookUp.run({ who: name })
       }}
     >
       @{name}

@@ -3,10 +3,10 @@ import { type ModelId, models } from '../../../node-core/contract/api/models.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type ListedModel, useModel } from '../../queries/models.ts'
+import { ActionButton } from '../forms/action-button.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import { PageSection } from '../parts.tsx'
 import { Progress } from '../progress.tsx'
-import { ActionButton } from './controls.tsx'
 import css from './social.module.css'
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6)

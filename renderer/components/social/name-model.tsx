@@ -3,9 +3,10 @@ import { MAX_MODEL_CHARACTERS } from '../../../node-core/contract/api/models.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { NameSearch } from '../../queries/share-preview.ts'
+import { Disclosure } from '../forms/disclosure.tsx'
+import { Checkbox } from '../forms/fields.tsx'
 import { ErrorNotice, Notice } from '../notice.tsx'
 import { Progress } from '../progress.tsx'
-import { Checkbox, Fold } from './controls.tsx'
 import { ModelInstallation } from './model-installation.tsx'
 import css from './social.module.css'
 
@@ -15,9 +16,9 @@ export function NameModelNotice({ search: { model, progress, isUnfinished, isSki
   const { state, read, total, error } = progress
   if (model?.state === 'absent' && !model.error && !isUnfinished)
     return (
-      <Fold title={text('redaction.model.offer')}>
+      <Disclosure title={text('redaction.model.offer')}>
         <ModelInstallation model={model} isOffer />
-      </Fold>
+      </Disclosure>
     )
   return (
     <Notice kind={state === 'failed' || state === 'too-long' ? 'warning' : 'note'}>

@@ -5,13 +5,14 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { matchesTyped } from '../../../node-core/text/search/fold.ts'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
-import type { Client } from '../../client.ts'
+import type { Call } from '../../client.ts'
 import { useContacts } from '../../queries/contacts.ts'
-import { useAction } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'
+import { ErrorSubject, useShownError } from '../errors.ts'
 import fields from '../forms/fields.module.css'
-import { handleSubmit } from '../forms/handle-submit.ts'
-import { ErrorNotice, ErrorSubject, Notice } from '../notice.tsx'
+import { PlainForm } from '../forms/form.tsx'
+import { ErrorNotice, Notice } from '../notice.tsx'
 import menu from '../overlays/menu.module.css'
 import { PersonOption } from './person.tsx'
 import css from './social.module.css'
@@ -21,7 +22,10 @@ const MAX_SUGGESTIONS = 6
 interface Props {
   /** The button's text. */
   label: string
-  pick(person: PersonDetails, call: Client['call']): unknown
+  /** The write to make with the person. */
+  action?(call: Call, person: PersonDetails): Promise<unknown>
+  /** Gets the person, after the `action` if there is one. */
+  pick?(person: PersonDetails): unknown
   /** Ids that are not suggested. */
   exclude?: readonly string[] | undefined
   /** Also suggests Fediverse accounts, which cannot get private content. */
@@ -31,7 +35,7 @@ interface Props {
 }
 
 /** A field for one person. It suggests contacts, and looks up any name or address that is typed. */
-export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: Props) {
+export function PersonPicker({ label, action, pick, exclude = [], anyone, vivimOnly }: Props) {
   const text = useText()
   const id = useId()
   const store = useComboboxStore()
@@ -45,21 +49,32 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
         matchesTyped(`${one.name} ${one.handle}`, wanted),
     )
     .slice(0, MAX_SUGGESTIONS)
-  const { mutate, error, isPending } = useAction()
-  const choose = (known?: PersonDetails): void =>
-    mutate(async (call) => {
-      store.hide()
-      await pick(known ?? (await call(people['people.lookup'], { who: typed })), call)
-      store.setValue('')
-    })
+  const { run, error, isPending } = useWrite(
+    async (call, who: PersonDetails | string) => {
+      const person = typeof who === 'string' ? await call(people['people.lookup'], { who }) : who
+      await action?.(call, person)
+      return person
+    },
+    {
+      about: 'person',
+      reload: action !== undefined,
+      done(person) {
+        if (store.getState().value.trim() === typed) store.setValue('')
+        pick?.(person)
+      },
+    },
+  )
+  function choose(known?: PersonDetails): void {
+    store.hide()
+    void run(known ?? typed)
+  }
+  const isNobody = isVivimError(error, 'not-found')
+  useShownError(isNobody && error)
   return (
-    <form
+    <PlainForm
       className={css.label}
-      onSubmit={handleSubmit((event) => {
-        event.stopPropagation()
-        if (openInvite(typed)) store.setValue('')
-        else if (typed && !isPending) choose()
-      })}
+      busy={isPending}
+      onSubmit={() => (openInvite(typed) ? store.setValue('') : typed && choose())}
     >
       <label htmlFor={id} className="visually-hidden">
         {text('posts.who')}
@@ -105,14 +120,14 @@ export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: P
         ))}
       </ComboboxPopover>
       <ErrorSubject value="person">
-        {isVivimError(error, 'not-found') ? (
+        {isNobody ? (
           <Notice>
             <p role="status">{text('posts.nobody')}</p>
           </Notice>
         ) : (
-          error && <ErrorNotice error={error} />
+          <ErrorNotice error={error} />
         )}
       </ErrorSubject>
-    </form>
+    </PlainForm>
   )
 }

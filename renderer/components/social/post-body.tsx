@@ -1,10 +1,9 @@
-/** A post's own words and files. Its conversation is shown only in the reader. */
-import { useMutation } from '@tanstack/react-query'
 import { type ReactNode, useId } from 'react'
 import type { PostAttachment, PostContent } from '../../../node-core/contract/social/post.ts'
 import { KitContext } from '../../../node-core/view/kit.ts'
 import { Post } from '../../../node-core/view/post.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'
 import { appKit } from '../content/kit.ts'
 import { ErrorNotice } from '../notice.tsx'
@@ -30,14 +29,14 @@ export const filesOf =
 function PostFile({ file: { kind, name, alt }, load }: { file: PostAttachment; load: () => Promise<Blob> }) {
   const text = useText()
   const image = useImage([useId()], kind === 'image' ? load : undefined)
-  const save = useMutation({
-    mutationFn: async () => downloadBlob(new Blob([await load()], { type: 'application/octet-stream' }), name),
+  const save = useWrite(async () => downloadBlob(new Blob([await load()], { type: 'application/octet-stream' }), name), {
+    reload: false,
   })
   if (image) return <img className="v-picture" src={image} alt={alt || name} />
   return (
     <div>
-      <Button onClick={() => save.mutate()}>{text('social.download', { name })}</Button>
-      {save.error && <ErrorNotice error={save.error} />}
+      <Button onClick={() => save.run()}>{text('social.download', { name })}</Button>
+      <ErrorNotice error={save.error} />
     </div>
   )
 }

@@ -1,15 +1,9 @@
-/** The buttons under a post or a reply that act at once. */
-import type { UseMutationResult } from '@tanstack/react-query'
 import { Bookmark, Heart, Repeat2 } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
-import { useIsAway } from '../../app/offline-context.tsx'
-import { isUnsent } from '../../offline/social/unsent.ts'
-import { type Action, useAction } from '../../queries/api.ts'
 import { useReaction } from '../../queries/feed.ts'
-import { errorText } from '../notice.tsx'
-import { useToast } from '../overlays/toasts.tsx'
+import { useWrite, type Write } from '../../queries/write.ts'
 import css from './post.module.css'
 
 export const Counted = ({ label, count = 0 }: { label: string; count?: number | undefined }) => (
@@ -22,16 +16,18 @@ export const LikeButton = ({
   id,
   likes,
   liked = false,
+  isReply,
 }: {
   id: string
   likes?: number | undefined
   liked?: boolean | undefined
+  isReply?: boolean
 }) => (
   <Toggle
     label={useText()('social.action.react')}
     count={likes}
     on={liked}
-    mutation={useReaction(id)}
+    write={useReaction(id, isReply)}
     input={liked ? 'feed.unlike' : 'feed.like'}
   >
     <Heart size={16} aria-hidden fill={liked ? 'currentColor' : 'none'} />
@@ -43,7 +39,7 @@ export const ReshareButton = ({ post: { id, reshares, reshared } }: { post: Feed
     label={useText()('social.action.reshare')}
     count={reshares}
     on={reshared}
-    mutation={useReaction(id)}
+    write={useReaction(id)}
     input={reshared ? 'feed.unreshare' : 'feed.reshare'}
   >
     <Repeat2 size={16} strokeWidth={reshared ? 2.5 : 1.75} aria-hidden />
@@ -52,44 +48,33 @@ export const ReshareButton = ({ post: { id, reshares, reshared } }: { post: Feed
 
 export function SaveButton({ id }: { id: string }) {
   const text = useText()
-  const toast = useToast()
-  const save: Action = async (call) => {
-    if (isUnsent(await call(feed['feed.save'], { id }))) toast({ words: text('phone.save') })
-  }
+  const save = useWrite(feed['feed.save'], { about: 'post', waiting: text('phone.save') })
   return (
-    <Toggle label={text('social.action.save')} mutation={useAction()} input={save}>
+    <Toggle label={text('social.action.save')} write={save} input={{ id }}>
       <Bookmark size={16} aria-hidden />
     </Toggle>
   )
 }
 
-interface ToggleProps<Answer, Input> {
+interface ToggleProps<Input> {
   label: string
   count?: number | undefined
   on?: boolean
-  mutation: UseMutationResult<Answer, Error, Input>
+  write: Write<Input, unknown>
   input: NoInfer<Input>
   children: ReactNode
 }
 
-function Toggle<Answer, Input>({
-  label,
-  count,
-  on,
-  mutation: { mutate, isPending },
-  input,
-  children,
-}: ToggleProps<Answer, Input>) {
-  const text = useText()
-  const toast = useToast()
-  const isAway = useIsAway()
-  const run = () =>
-    isPending ||
-    mutate(input, {
-      onError: (error) => toast({ words: isAway ? text('phone.needs-computer') : errorText(error, text, 'post') }),
-    })
+function Toggle<Input>({ label, count, on, write: { run, isPending }, input, children }: ToggleProps<Input>) {
   return (
-    <button type="button" className={css.action} title={label} aria-pressed={on} aria-busy={isPending} onClick={run}>
+    <button
+      type="button"
+      className={css.action}
+      title={label}
+      aria-pressed={on}
+      aria-busy={isPending}
+      onClick={({ detail }) => isPending || detail > 1 || run(input)}
+    >
       {children}
       <Counted label={label} count={count} />
     </button>

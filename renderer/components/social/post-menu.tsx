@@ -8,29 +8,43 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { isFediverse } from '../../../node-core/contract/social/actor-kind.ts'
 import { useText } from '../../app/language/language.tsx'
-import { useIsAway } from '../../app/offline-context.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
+import type { Call } from '../../client.ts'
 import { useJoinedCircles } from '../../queries/circles.ts'
-import { type Action, useAction, useRead } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
 import { useStatus } from '../../queries/status.ts'
+import { useWrite } from '../../queries/write.ts'
 import { copyText } from '../copy-text.ts'
-import { errorText } from '../notice.tsx'
+import { ErrorSubject, InputError } from '../errors.ts'
 import { ActionMenu } from '../overlays/action-menu.tsx'
 import { Confirm } from '../overlays/confirm.tsx'
 import type { Action as MenuItem } from '../overlays/popup-menu.tsx'
 import { useToast } from '../overlays/toasts.tsx'
+import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
 const ReportDialog = lazy(() => import('./report-dialog.tsx'))
 
+interface Change {
+  action(call: Call): Promise<unknown>
+  words: string
+}
+
 /** The same menu on a card and in the reader. It reads its state only once it has the focus. */
-export function PostMenu({ post }: { post: FeedItem }) {
+export const PostMenu = ({ post }: { post: FeedItem }) => (
+  <ErrorSubject value="post">
+    <Menu post={post} />
+  </ErrorSubject>
+)
+
+function Menu({ post }: { post: FeedItem }) {
   const { id, own, author, audience } = post
   const text = useText()
   const toast = useToast()
-  const isAway = useIsAway()
   const mayAct = useCapability('share')
-  const [path, navigate] = useLocation()
+  const [, navigate] = useLocation()
+  const { pathname: path } = location
+  const isOpen = path.startsWith('/post/')
   const [enabled, setEnabled] = useState(false)
   const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
@@ -38,58 +52,68 @@ export function PostMenu({ post }: { post: FeedItem }) {
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
   const nodeAddress = useStatus().data?.address
   const mayPin = useJoinedCircles()?.find((circle) => circle.id === post.circle?.id)?.role === 'owner'
-  const { mutate } = useAction()
   const close = (): void => setDialog(undefined)
-  const run = (action: Action, done?: string) => (): void =>
-    mutate((call) => action(call).then(() => done && toast({ words: done })), {
-      onError: (error) => toast({ words: isAway ? text('phone.needs-computer') : errorText(error, text, 'post') }),
-    })
+  const warnOfLinks = useOpenLinksWarning()
+  const change = useWrite(async (call, { action }: Change) => await action(call), { confirm: (_, { words }) => words })
+  const run = (action: Change['action'], words: string) => () => void (change.isPending || change.run({ action, words }))
+  const edit = useWrite(shares['shares.get'], { reload: false, done: setEdited })
 
-  const copyLink: Action = async (call) => {
-    let open: string | null | undefined
-    // A circle's post may also have a secret link, which must not end up in a pull request.
-    if (own && (audience === 'public' || audience === 'link')) {
-      const share = await call(shares['shares.get'], { share: id })
-      open = share.url ?? share.link
-    } else if (audience === 'public') {
+  const copyLink = useWrite(
+    async (call): Promise<string> => {
+      // A circle's post may also have a secret link, which must not end up in a pull request.
+      if (own && (audience === 'public' || audience === 'link')) {
+        const share = await call(shares['shares.get'], { share: id })
+        return share.url ?? share.link ?? `/post/${id}`
+      }
+      if (audience !== 'public') return `/post/${id}`
       const { url } = person ?? (await call(people['people.get'], { person: author.id }))
-      open = post.url ?? (url && new URL(`/acu/${id}`, url).href)
-    }
-    // The desktop window's own origin opens nowhere else.
-    const here = location.protocol.startsWith('http') ? location.origin : nodeAddress
-    const link = open ?? `/post/${id}`
-    const isLocal = link.startsWith('/')
-    const done = await copyText(isLocal ? `${here ?? 'vivim:/'}${link}` : link)
-    toast({ words: text(!done ? 'app.copy.refused' : isLocal ? 'team.link.copied' : 'posts.link.copied') })
-  }
-  const pin: Action = async (call) => {
-    try {
-      await call(feed[post.pinned ? 'feed.unpin' : 'feed.pin'], { id })
-      toast({ words: text(post.pinned ? 'app.done' : 'circles.pinned') })
-    } catch (error) {
-      if (!isVivimError(error, 'too-large')) throw error
-      toast({ words: text('circles.pin.full', { count: MAX_PINS }) })
-    }
-  }
-  const takeAway: Action = async (call) => {
+      return post.url ?? (url ? new URL(`/acu/${id}`, url).href : `/post/${id}`)
+    },
+    {
+      reload: false,
+      async done(link) {
+        // The desktop window's own origin opens nowhere else.
+        const here = location.protocol.startsWith('http') ? location.origin : nodeAddress
+        const isLocal = link.startsWith('/')
+        const isCopied = await copyText(isLocal ? `${here ?? 'vivim:/'}${link}` : link)
+        toast({ words: text(!isCopied ? 'app.copy.refused' : isLocal ? 'team.link.copied' : 'posts.link.copied') })
+      },
+    },
+  )
+  const pin = (call: Call) =>
+    call(feed[post.pinned ? 'feed.unpin' : 'feed.pin'], { id }).catch((error: unknown) => {
+      throw isVivimError(error, 'too-large') ? new InputError(text('circles.pin.full', { count: MAX_PINS })) : error
+    })
+  const takeAway = useWrite(
+    async (call) => (own ? await revokeShares(call, [id]) : await call(feed['feed.remove-copy'], { id }).then(() => [])),
+    {
+      confirm: (hosts) => warnOfLinks(hosts) ?? (own ? text('posts.revoked') : text('received.removed', { removed: 1 })),
+      // The change removes this menu, often before the answer arrives.
+      answered: () => isOpen && location.pathname === path && navigate('/feed', { replace: true }),
+    },
+  )
+  function confirmTakeAway(): void {
     close()
-    await (own ? call(shares['shares.revoke'], { share: id }) : call(feed['feed.remove-copy'], { id }))
-    if (path.startsWith('/post/')) navigate('/feed', { replace: true })
+    void takeAway.run()
   }
 
   const { name } = author
   const isKept = !own && audience !== 'public' && !isFediverse(author.id)
   const groups: (MenuItem | false)[][] = [
     [
-      { name: text('reader.link'), icon: Link2, act: run(copyLink) },
+      { name: text('reader.link'), icon: Link2, act: () => void copyLink.run() },
       mayAct &&
         own && {
           name: text('social.shares.edit'),
           icon: SquarePen,
-          act: run(async (call) => setEdited(await call(shares['shares.get'], { share: id }))),
+          act: () => void edit.run({ share: id }),
         },
       mayAct &&
-        mayPin && { name: text(post.pinned ? 'circles.unpin' : 'circles.pin'), icon: post.pinned ? PinOff : Pin, act: run(pin) },
+        mayPin && {
+          name: text(post.pinned ? 'circles.unpin' : 'circles.pin'),
+          icon: post.pinned ? PinOff : Pin,
+          act: run(pin, text(post.pinned ? 'app.done' : 'circles.pinned')),
+        },
     ],
     [
       mayAct && {
@@ -130,20 +154,14 @@ export function PostMenu({ post }: { post: FeedItem }) {
             title={text('social.shares.revoke')}
             action={text('social.shares.revoke')}
             danger
-            confirm={run(takeAway, text('posts.revoked'))}
+            confirm={confirmTakeAway}
             close={close}
           >
             <p>{text('social.share.revoking')}</p>
           </Confirm>
         )}
         {dialog === 'remove' && (
-          <Confirm
-            title={text('received.remove')}
-            action={text('social.remove')}
-            danger
-            confirm={run(takeAway, text('received.removed', { removed: 1 }))}
-            close={close}
-          >
+          <Confirm title={text('received.remove')} action={text('social.remove')} danger confirm={confirmTakeAway} close={close}>
             <p>{text('received.warning')}</p>
           </Confirm>
         )}

@@ -1,13 +1,23 @@
 import type { ReactNode } from 'react'
-import { MAX_BIO_LENGTH, MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
+import { useState } from 'react'
+import { MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useFollowersApply } from '../../queries/applies.ts'
 import { useProfile } from '../../queries/social.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
+import { useWrite } from '../../queries/write.ts'
+import { Button } from '../button.tsx'
+import { ErrorSubject, InputError } from '../errors.ts'
+import { Checkbox, Field, TextArea } from '../forms/fields.tsx'
+import { FilePicker } from '../forms/file-picker.tsx'
+import { Form } from '../forms/form.tsx'
+import { useObjectUrl } from '../hooks/use-object-url.ts'
 import { More, Rare } from '../more.tsx'
-import { Checkbox, Field, Form, Pending, TextArea } from './controls.tsx'
+import { ErrorNotice } from '../notice.tsx'
+import { Pending } from './controls.tsx'
+import { Avatar } from './person.tsx'
 import { saveName } from './save-name.ts'
 import css from './social.module.css'
 
@@ -29,11 +39,19 @@ export function ProfileForm({ profile, saved }: { profile: Profile; saved?: () =
   const { upload } = useClient()
   const hasFollowers = useFollowersApply()
   const isOnWeb = useHasWebAddress()
+  // The picture is read when it is chosen, so that one that cannot be read changes nothing. Null removes the stored one.
+  const [picture, setPicture] = useState<Blob | null>()
+  const read = useWrite((_, file: File) => toAvatar(file), { reload: false, done: setPicture })
+  const preview = useObjectUrl(picture ?? undefined, 'image/webp')
   return (
     <Form
       keep
+      method={people['profile.set']}
       submit={text('social.save')}
+      disabled={read.isPending}
+      done={saved}
       action={async (call, field, data) => {
+        if (read.error) throw new InputError(text('places.error.picture.first'))
         await call(people['profile.set'], {
           handle: field('handle'),
           name: field('name'),
@@ -42,12 +60,11 @@ export function ProfileForm({ profile, saved }: { profile: Profile; saved?: () =
           discoverable: data.has('discoverable'),
           indexable: data.has('indexable'),
         })
-        const file = data.get('avatar')
-        if (file instanceof File && file.size > 0) await upload(people['profile.set-avatar'], {}, await toAvatar(file))
-        saved?.()
+        if (picture) await upload(people['profile.set-avatar'], {}, picture)
+        else if (picture === null) await call(people['profile.remove-avatar'], {})
       }}
     >
-      <Field label={text('social.profile.name')} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={profile.name} />
+      <Field label={text('social.profile.name')} name="name" defaultValue={profile.name} />
       <Field
         label={text('social.profile.handle')}
         name="handle"
@@ -56,8 +73,23 @@ export function ProfileForm({ profile, saved }: { profile: Profile; saved?: () =
         autoCapitalize="none"
         defaultValue={profile.username}
       />
-      <TextArea label={text('social.profile.bio')} name="bio" maxLength={MAX_BIO_LENGTH} defaultValue={profile.bio} />
-      <Field label={text('social.profile.picture')} name="avatar" type="file" accept="image/*" />
+      <TextArea label={text('social.profile.bio')} name="bio" defaultValue={profile.bio} />
+      <div className={css.row}>
+        {preview ? (
+          <img className={css.avatar} data-size="large" src={preview} alt="" />
+        ) : (
+          <Avatar person={picture === null ? { ...profile, avatar: null } : profile} size="large" />
+        )}
+        <FilePicker label={text('social.profile.picture')} accept="image/*" choose={([file]) => void read.run(file)} />
+        {Boolean(read.error || (picture === undefined ? profile.avatar : picture)) && (
+          <Button kind="quiet" onClick={() => (read.error ? read.reset() : setPicture(null))}>
+            {text('social.profile.picture.remove')}
+          </Button>
+        )}
+      </div>
+      <ErrorSubject value="picture">
+        <ErrorNotice error={read.error} />
+      </ErrorSubject>
       <More>
         <Rare shown={hasFollowers || profile.approveFollowers}>
           <Checkbox label={text('social.profile.approve')} name="approve" defaultChecked={profile.approveFollowers} />
@@ -82,7 +114,7 @@ export function NeedsProfile({ children }: { children: ReactNode }) {
     <div className={css.card}>
       <p>{text('social.profile.lead')}</p>
       <Form submit={text('social.profile.create')} action={(call, field) => saveName(call, field('name'))}>
-        <Field label={text('social.profile.name')} name="name" required pattern=".*\S.*" maxLength={MAX_NAME_LENGTH} />
+        <Field label={text('social.profile.name')} name="name" required limit={MAX_NAME_LENGTH} />
       </Form>
     </div>
   )

@@ -1,17 +1,19 @@
 /** Asks about the links that a restore brought back. */
+
 import { Link } from 'wouter'
 import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
+import { ActionButton } from '../forms/action-button.tsx'
 import { PageSection } from '../parts.tsx'
-import { ActionButton } from './controls.tsx'
+import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 import css from './social.module.css'
 
 export function RestoredLinks() {
   const text = useText()
   const { data } = useRead(restoredLinks['shares.restored-links'], {})
+  const warnOfLinks = useOpenLinksWarning()
   if (!data?.items.length) return null
   return (
     <PageSection title={text('restore.links')}>
@@ -21,7 +23,8 @@ export function RestoredLinks() {
           <ActionButton
             label={text('social.shares.revoke')}
             warning={text('social.share.revoking')}
-            action={(call) => call(shares['shares.revoke'], { share: id })}
+            action={(call) => revokeShares(call, [id])}
+            confirm={warnOfLinks}
           />
           <Link href={`/shares/${id}`}>
             <bdi>{shownTitle(title ?? '') || text('social.post')}</bdi>

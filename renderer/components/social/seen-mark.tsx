@@ -1,12 +1,12 @@
 import { useEffect, useRef } from 'react'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { notifications } from '../../../node-core/contract/api/social/notifications.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useRead } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 
 /** Counts a post as read once its card is in view. Without a card, the post is open, and counts at once with its replies. */
 export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem; inCard?: boolean }) {
-  const { call } = useClient()
+  const { run: markSeen } = useWrite(feed['feed.mark-seen'], { background: true })
   const anchor = useRef<HTMLSpanElement>(null)
   const unread = useRead(feed['feed.unread'], {}, { enabled: !own }).data
   const notices = useRead(notifications['notifications.list'], { limit: 1 }, { enabled: !inCard }).data
@@ -21,7 +21,7 @@ export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem
       if (!isInView || document.visibilityState === 'hidden' || isMarked) return
       isMarked = true
       // If this fails, the post only stays unread.
-      call(feed['feed.mark-seen'], { posts: [id], replies: !inCard }).catch(() => undefined)
+      void markSeen({ posts: [id], replies: !inCard })
     }
     // The margin leaves out a card that only peeks in at the bottom.
     const sight = new IntersectionObserver(
@@ -39,6 +39,6 @@ export function SeenMark({ post: { id, circle, own }, inCard }: { post: FeedItem
       document.removeEventListener('visibilitychange', mark)
       sight.disconnect()
     }
-  }, [mayBeUnread, newestNotice, inCard, id, call])
+  }, [mayBeUnread, newestNotice, inCard, id, markSeen])
   return inCard && <span ref={anchor} hidden />
 }

@@ -3,8 +3,8 @@ import type { SharePreview } from '../../../node-core/contract/api/social/share-
 import type { ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
+import { Checkbox, Field } from '../forms/fields.tsx'
 import { Notice } from '../notice.tsx'
-import { Checkbox, Field } from './controls.tsx'
 import { fileNote } from './file-notes.ts'
 import { toggled } from './share-policy.tsx'
 import css from './social.module.css'
@@ -49,7 +49,7 @@ export function FileNotes({ preview: { files, content }, source: { alt = [] }, c
         {status === 'stripped' && (
           <Field
             label={text('social.share.alt')}
-            maxLength={1500}
+            limit={1500}
             value={alt.find((one) => one.unit === unit)?.text ?? ''}
             onChange={({ target }) => change({ alt: [...alt.filter((one) => one.unit !== unit), { unit, text: target.value }] })}
           />

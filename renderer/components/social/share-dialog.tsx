@@ -1,35 +1,36 @@
 /** Previews a share exactly as the node will send it, then creates or edits it. */
 
 import { useMemo, useState } from 'react'
-import { Link } from 'wouter'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import type { Call } from '../../client.ts'
 import { usePhoneLink } from '../../queries/delta-chat.ts'
 import { usePreview } from '../../queries/share-preview.ts'
-import { type Action, useProfile, useRead } from '../../queries/social.ts'
+import { useProfile } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
+import { ErrorSubject, errorText } from '../errors.ts'
+import { Disclosure } from '../forms/disclosure.tsx'
+import { Checkbox, Field, Select, TextArea } from '../forms/fields.tsx'
+import { limitOf } from '../forms/limits.ts'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { Loading } from '../loading.tsx'
 import { More, Rare } from '../more.tsx'
-import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
-import dialog from '../overlays/dialog.module.css'
-import { Modal } from '../overlays/modal.tsx'
+import { ErrorNotice } from '../notice.tsx'
 import { useToast } from '../overlays/toasts.tsx'
 import { CircleHints } from './circle-hints.tsx'
 import { ContentOptions, includesOtherParts } from './content-options.tsx'
-import { Checkbox, Field, Fold, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
 import { usePhonesLeftOut, useReachesPhones } from './delta-chat/notices.tsx'
 import { reveal } from './links/host-choice.tsx'
-import { AwaitedDeletion, Uploading } from './links/hosted-link.tsx'
 import { LinkOptions, useLinkPlan } from './links/link-options.tsx'
 import { usePageNotes } from './links/page-notes.tsx'
 import { NeedsProfile } from './profile-form.tsx'
@@ -47,11 +48,11 @@ import {
   useShareDraft,
 } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
-import { Invitees, SendShareInvite, type SentShare, useLacksAddress } from './share-invite.tsx'
-import { NeedsAddress, ShareLink } from './share-link.tsx'
+import { Invitees, type SentShare, useLacksAddress } from './share-invite.tsx'
+import { NeedsAddress } from './share-link.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, changedIn, PeopleField, PolicyFields } from './share-policy.tsx'
-import { Recipients, useShareState } from './share-state.tsx'
+import { LiveState, type Saved, Sent, useHandOut } from './share-result.tsx'
 import { ShareSteps, withSteps } from './share-steps.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
@@ -67,26 +68,23 @@ interface Props {
 
 export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
-  const { draft, hasDraft, save } = useShareDraft(place, { source: props.initial, circle: props.circle })
-  const [sent, setSent] = useState<SentShare>()
+  const { draft, ...drafting } = useShareDraft(place, { source: props.initial, circle: props.circle })
+  const { sent, handOut } = useHandOut(props.share?.link)
   // The editor and the result are two dialogs, and only this component outlives both.
   useReturnFocus()
   if (sent) return <Sent sent={sent} close={props.close} />
-  return (
-    <ErrorSubject value="share">
-      {draft && <Editor {...props} draft={draft} hasDraft={hasDraft} save={save} onSent={setSent} />}
-    </ErrorSubject>
-  )
+  return <ErrorSubject value="share">{draft && <Editor {...props} draft={draft} {...drafting} handOut={handOut} />}</ErrorSubject>
 }
 
 interface EditorProps extends Props {
   draft: ShareDraft
   hasDraft: boolean
   save(draft: ShareDraft | undefined): void
-  onSent(share: SentShare): void
+  finish(): void
+  handOut(saved: Saved): void
 }
 
-function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
+function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, handOut }: EditorProps) {
   const text = useText()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base, setBase] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
@@ -140,7 +138,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const plan = useLinkPlan({ policy, hasInvite: invite !== undefined, isFollowed: follow !== 'off', share })
   const guestReplies = draft.guestReplies ?? share?.guestReplies ?? true
   const edit = useEditShare(initial, share)
-  const send: Action = async (call) => {
+  async function send(call: Call): Promise<Saved> {
     const input = {
       ...changes,
       policy: plan.usesHost ? { ...policy, link: true } : policy,
@@ -159,15 +157,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     // The share exists now, so a failure to follow must not invite sending it again.
     if (follow !== 'off' && sent.conversation)
       await setFollowing(call, sent.id, follow, policy).catch((error) => toast({ words: errorText(error, text) }))
-    save(undefined)
-    if (plan.uploads(sent)) onSent({ ...sent, uploadingTo: plan.hostName })
-    // An invite or a new link has yet to be passed on.
-    const { share: linked, ...outcome } = await plan.finish(call, sent, saved.invite?.link)
-    if (invite || plan.uploads(sent) || (linked.link && linked.link !== share?.link))
-      return onSent({ ...linked, ...outcome, ...(saved.invite && { invite: saved.invite }) })
-    toast({ words: <LiveState sent={sent} />, link: { to: `/shares/${sent.id}`, words: text('social.manage') } })
-    close()
+    return { share: { ...sent, ...(saved.invite && { invite: saved.invite }) }, upload: plan.uploadOf(sent, saved.invite?.link) }
   }
+  /** Whether an invite or a new link has yet to be passed on. */
+  const needsHandOut = ({ share: sent, upload }: Saved): boolean =>
+    Boolean(invite || upload || (sent.link && sent.link !== share?.link))
   // A plain post is its own preview, unless something in it changes or needs attention.
   const needsPreview =
     shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
@@ -240,6 +234,19 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             disabled={!hasProfile || !hasAudience || !isCurrent || lacksAddress || plan.isBlocked || page.isLoading}
             label={label}
             action={send}
+            answered={(saved) => {
+              finish()
+              if (needsHandOut(saved)) handOut(saved)
+            }}
+            confirm={(saved) =>
+              !needsHandOut(saved) && {
+                words: <LiveState sent={saved.share} />,
+                link: { to: `/shares/${saved.share.id}`, words: text('social.manage') },
+              }
+            }
+            done={(saved) => needsHandOut(saved) || close()}
+            // The key's share was revoked, so the next press makes a new one.
+            failed={(error) => isVivimError(error, 'already-there') && save(draft)}
           />
         </>
       }
@@ -266,7 +273,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       <TextArea
         label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
         rows={hasItems ? 2 : 4}
-        maxLength={5000}
+        limit={limitOf(shares['shares.create'], 'comment')}
         data-autofocus={hasItems ? undefined : true}
         value={source.comment ?? ''}
         onChange={({ target }) => change({ comment: target.value })}
@@ -291,14 +298,14 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
         </p>
       )}
       <div className={own.more}>
-        <Fold title={text('social.share.options')} isSet={hasOptions}>
+        <Disclosure title={text('social.share.options')} isSet={hasOptions}>
           {shown?.steps && <ShareSteps count={shown.steps} source={source} change={change} />}
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
           <Field
             label={text('social.share.title')}
-            maxLength={1000}
+            limit={limitOf(shares['shares.create'], 'title')}
             value={source.title ?? preview.data?.content.title ?? ''}
             onChange={({ target }) => change({ title: target.value })}
           />
@@ -319,7 +326,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
               />
             </Rare>
           </More>
-        </Fold>
+        </Disclosure>
         {hasDraft && (
           <Button kind="quiet" className={css.minor} onClick={() => leave(undefined)}>
             {text('places.share.discard')}
@@ -334,58 +341,4 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
 function readersOf(policy: PolicyInput, isOnWeb: boolean) {
   if (policy.public) return isOnWeb ? 'social.share.public' : 'social.share.public.vivim'
   return policy.link ? 'social.share.by-link' : 'social.share.private'
-}
-
-/** A share's state, which follows its delivery. */
-function LiveState({ sent }: { sent: Share }) {
-  const text = useText()
-  const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
-  const [state] = useShareState(share)
-  return share.delivery?.total ? `${text('social.state.active')} · ${state}` : state
-}
-
-/** Hands out the link or the invite. */
-function Sent({ sent, close }: { sent: SentShare; close: () => void }) {
-  const text = useText()
-  const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
-  const [state] = useShareState(share)
-  const isHosted = share.hostedLink?.state === 'live'
-  const [isCopied, setCopied] = useState(false)
-  if (sent.uploadingTo)
-    return (
-      <Modal title={text('links.making')} close={close}>
-        <Uploading host={sent.uploadingTo} />
-      </Modal>
-    )
-  const lacksLink = Boolean(sent.error) && !isHosted
-  const invitation = sent.invite && <SendShareInvite share={share} invite={sent.invite} />
-  return (
-    <Modal
-      key="result"
-      title={sent.invite && !isHosted ? text('friends.share.ready') : lacksLink ? text('links.failed') : state}
-      close={close}
-    >
-      {(sent.isCopied || isCopied) && <p role="status">{text('links.copied')}</p>}
-      {!isHosted && invitation}
-      <Recipients share={share} />
-      <AwaitedDeletion share={share} />
-      <ShareLink
-        share={share}
-        invite={sent.invite?.link}
-        failure={sent.error}
-        failedAt={sent.failedAt}
-        copied={() => setCopied(true)}
-      />
-      {isHosted && invitation && <Fold title={text('file.save')}>{invitation}</Fold>}
-      {!sent.invite && <p className={css.soft}>{text('social.share.keep')}</p>}
-      <div className={`${dialog.actions} ${css.footer}`}>
-        <Link href={`/shares/${share.id}`} className={css.action} onClick={close}>
-          {text('social.manage')}
-        </Link>
-        <Button {...(((!sent.invite && !lacksLink) || isHosted) && { kind: 'primary' })} data-autofocus onClick={close}>
-          {text('app.done')}
-        </Button>
-      </div>
-    </Modal>
-  )
 }

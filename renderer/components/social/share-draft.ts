@@ -7,7 +7,9 @@ import { policyInput, type Share, type ShareSource, shareSource, shares } from '
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { type ConsentRule, consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { checksum } from '../../checksum.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
+import { newKey } from '../../queries/writes.ts'
 
 /** The share gets a one-time invite, which may lead into one of its circles. */
 const inviteChoice = z.object({ circle: z.string().optional(), earlierPosts: z.boolean().optional() })
@@ -19,15 +21,14 @@ const shareDraft = z.object({
   invite: inviteChoice.optional(),
   rule: consentRule.optional(),
   guestReplies: z.boolean().optional(),
+  /** Makes a retry safe, also after a reload. Each change replaces it. */
+  key: z.string().optional(),
   /** The conversation that was attached to a new post. */
   attached: conversationId.optional(),
   /** What the dialog was opened with, so that a phone can open it again when its computer is back. */
   opening: z.object({ source: shareSource, circle: z.string().optional() }).optional(),
 })
 export type ShareDraft = z.output<typeof shareDraft>
-
-const checksum = (text: string): number =>
-  [...text].reduce((sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0, 0)
 
 /** The choices that an edit replaces, as text that can be compared. */
 const choicesOf = (source: ShareSource, { policy, rule, guestReplies }: Share): string =>
@@ -64,7 +65,10 @@ export function placeOf(source: ShareSource, share: Share | undefined, circle: s
 
 export function parseShareDraft(text: string): ShareDraft {
   try {
-    return shareDraft.parse(JSON.parse(text))
+    const stored: unknown = JSON.parse(text)
+    const { data, error } = shareDraft.safeParse(stored)
+    // A text that is too long is kept, for the user to shorten.
+    return data ?? (error.issues.every(({ code }) => code === 'too_big') ? (stored as ShareDraft) : { changes: {} })
   } catch {
     return { changes: {} }
   }
@@ -76,11 +80,17 @@ export function useShareDraft(place: string, opening: ShareDraft['opening']) {
   // Only stored text is validated, so a half-typed value cannot discard the rest.
   const [edited, setEdited] = useState<ShareDraft>()
   const stored = useMemo(() => (text === undefined ? undefined : parseShareDraft(text)), [text])
-  function save(next: ShareDraft | undefined): void {
+  function save(changed: ShareDraft | undefined): void {
+    const next = changed && { ...changed, key: newKey() }
     setEdited(next)
     write(next ? JSON.stringify({ ...next, opening }) : '')
   }
-  return { draft: edited ?? stored, hasDraft: Boolean(text), save }
+  /** Discards the stored draft. The dialog shows it until it closes. */
+  function finish(): void {
+    setEdited(edited ?? stored)
+    write('')
+  }
+  return { draft: edited ?? stored, hasDraft: Boolean(text), save, finish }
 }
 
 /** The browser's country, whose national phone numbers are redacted too. */

@@ -7,14 +7,17 @@ import { type ShareSource, shares } from '../../../node-core/contract/api/social
 import { textIn } from '../../../node-core/contract/social/highlight.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
+import type { Call } from '../../client.ts'
 import { usePreview } from '../../queries/share-preview.ts'
-import { type Action, useProfile, useSnapshot } from '../../queries/social.ts'
+import { useProfile, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
+import { Checkbox, Field } from '../forms/fields.tsx'
+import { limitOf } from '../forms/limits.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { Modal } from '../overlays/modal.tsx'
 import { ShareSheetButton, savePage } from '../share-sheet.tsx'
-import { Checkbox, Field, Pending } from './controls.tsx'
+import { Pending } from './controls.tsx'
 import { usePageNotes } from './links/page-notes.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { useReview } from './review/use-review.ts'
@@ -77,7 +80,7 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
   const page = usePageNotes(previewed, preview.data, { drawn: true })
   const ready = preview.isReady && previewed === source && !tooShort && !page.isLoading
-  const save: Action = async (call) => {
+  const save = async (call: Call): Promise<void> => {
     const page = await call(shares['shares.file'], {
       ...source,
       digest: preview.data?.digest,
@@ -111,7 +114,7 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
         <>
           {saved && <Button onClick={close}>{text('app.done')}</Button>}
           {saved && savedFor === choices && <ShareSheetButton files={[saved]} />}
-          <SendButton review={review} isExposed disabled={!ready} label={text('file.save')} action={save} />
+          <SendButton review={review} isExposed disabled={!ready} label={text('file.save')} action={save} reload={false} />
         </>
       }
     >
@@ -142,7 +145,7 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           <Field
             label={text('content.locked.passphrase')}
             value={passphrase}
-            maxLength={1000}
+            limit={limitOf(shares['shares.file'], 'passphrase')}
             spellCheck={false}
             aria-invalid={tooShort}
             onChange={({ target }) => setPassphrase(target.value)}

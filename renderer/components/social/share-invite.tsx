@@ -12,14 +12,16 @@ import { shareInvites } from '../../../node-core/contract/api/social/share-invit
 import type { PolicyInput, Share } from '../../../node-core/contract/api/social/shares.ts'
 import { fileLanguages } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
-import { type Action, useRead } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
 import { EarlierPosts } from '../../screens/circles/earlier-posts.tsx'
 import { ConnectOverInternet, useNetworkStatus } from '../../screens/network/connect.tsx'
 import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
+import { ActionButton } from '../forms/action-button.tsx'
+import { Disclosure } from '../forms/disclosure.tsx'
+import { Select } from '../forms/fields.tsx'
 import { useLatch } from '../hooks/use-latch.ts'
 import { ShareSheetButton, savePage } from '../share-sheet.tsx'
-import { ActionButton, Fold, Select } from './controls.tsx'
 import { PhoneInvite } from './delta-chat/phone-invite.tsx'
 import type { LinkOutcome } from './links/link-options.tsx'
 import type { InviteChoice } from './share-draft.ts'
@@ -97,11 +99,7 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
   const { locale, formatDate } = useIntl()
   const [saved, setSaved] = useState<File>()
   const usedBy = useRead(invites['invites.list'], {}).data?.items.find(({ id }) => id === invite.id)?.usedBy
-  const save: Action = async (call) => {
-    const language = fileLanguages.find((one) => locale.startsWith(one))
-    const page = await call(shareInvites['shares.invite-file'], { link: invite.link, language })
-    setSaved(savePage(page))
-  }
+  const language = fileLanguages.find((one) => locale.startsWith(one))
   if (usedBy) return <p role="status">{text('friends.progress.connected', { name: usedBy.name })}</p>
   const hasFile = share.state === 'active' && share.policy.maxViews === null
   const isMain = share.hostedLink?.state !== 'live'
@@ -114,7 +112,9 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
             <ActionButton
               {...(isMain && { 'kind': 'primary', 'data-autofocus': true })}
               label={text('file.save')}
-              action={save}
+              action={(call) => call(shareInvites['shares.invite-file'], { link: invite.link, language })}
+              reload={false}
+              done={(page) => setSaved(savePage(page))}
             />
             {saved && <ShareSheetButton files={[saved]} />}
             <span role="status">{saved && text('file.saved', { name: saved.name })}</span>
@@ -128,7 +128,7 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
       </p>
       {!invite.phoneLink && <PhoneInvite {...invite} />}
       {(hasFile || invite.phoneLink) && (
-        <Fold title={text('friends.share.other')}>
+        <Disclosure title={text('friends.share.other')}>
           {invite.phoneLink && <PhoneInvite {...invite} />}
           {hasFile && (
             <section className={css.card}>
@@ -136,7 +136,7 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
               <OneTimeInvite {...invite} isMain={false} />
             </section>
           )}
-        </Fold>
+        </Disclosure>
       )}
     </>
   )

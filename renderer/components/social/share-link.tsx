@@ -8,9 +8,10 @@ import { useStatus } from '../../queries/status.ts'
 import { useTunnel, useWebAddress } from '../../queries/web-address.ts'
 import { useWebAddressDialog } from '../../screens/network/web-address/use-dialog.tsx'
 import { CopyButton } from '../copy-button.tsx'
+import { Disclosure } from '../forms/disclosure.tsx'
+import { Field } from '../forms/fields.tsx'
 import { Notice } from '../notice.tsx'
 import { ShareSheetButton } from '../share-sheet.tsx'
-import { Field, Fold } from './controls.tsx'
 import { HostedFacts, MakeLink, type MakeProps } from './links/hosted-link.tsx'
 import { ShareAsFile } from './share-file.tsx'
 import css from './social.module.css'
@@ -87,7 +88,7 @@ export function ShareLink(props: MakeProps) {
           <p>{text('address.lost', { when: intl.formatDate(share.linkLostAt, { dateStyle: 'medium', timeStyle: 'short' }) })}</p>
         </Notice>
       )}
-      {share.reachable || hasAddress ? field : field && <Fold title={text('address.local')}>{field}</Fold>}
+      {share.reachable || hasAddress ? field : field && <Disclosure title={text('address.local')}>{field}</Disclosure>}
       {share.reachable && <LinkLifetime />}
       {share.reachable && makeLink}
     </>

@@ -1,13 +1,14 @@
-import { useMutation } from '@tanstack/react-query'
 import { ImagePlus, X } from 'lucide-react'
 import { useRef } from 'react'
 import { MAX_PICTURES, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { store } from '../../../node-core/contract/api/store.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useWrite } from '../../queries/write.ts'
 import { Button, IconButton } from '../button.tsx'
-import { ErrorNotice, ErrorSubject } from '../notice.tsx'
-import { Field } from './controls.tsx'
+import { ErrorSubject, InputError } from '../errors.ts'
+import { Field } from '../forms/fields.tsx'
+import { ErrorNotice } from '../notice.tsx'
 import css from './share.module.css'
 import { useImage } from './use-image.ts'
 
@@ -18,12 +19,23 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
   const text = useText()
   const { upload } = useClient()
   const input = useRef<HTMLInputElement>(null)
-  const add = useMutation({
-    mutationFn: (files: File[]): Promise<Picture[]> =>
-      Promise.all(files.map((file) => upload(shares['shares.add-picture'], {}, file))),
-    onSuccess: (added) =>
-      change([...pictures, ...added].filter((one, at, all) => all.findIndex(({ blob }) => blob === one.blob) === at)),
-  })
+  // The description of a picture can change during an upload.
+  const latest = useRef({ pictures, change })
+  latest.current = { pictures, change }
+  const add = useWrite(
+    async (_, files: File[]): Promise<Picture[]> => {
+      if (pictures.length + files.length > MAX_PICTURES) throw new InputError(text('form.too-many', { limit: MAX_PICTURES }))
+      return await Promise.all(files.map((file) => upload(shares['shares.add-picture'], {}, file)))
+    },
+    {
+      about: 'picture',
+      reload: false,
+      answered(added) {
+        const all = [...latest.current.pictures, ...added]
+        latest.current.change(all.filter((one, at) => all.findIndex(({ blob }) => blob === one.blob) === at))
+      },
+    },
+  )
   return (
     <>
       {pictures.map((picture) => (
@@ -31,7 +43,7 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
           <Thumbnail picture={picture} />
           <Field
             label={text('social.share.alt')}
-            maxLength={1500}
+            limit={1500}
             value={picture.alt ?? ''}
             onChange={({ target }) => change(pictures.map((one) => (one === picture ? { ...one, alt: target.value } : one)))}
           />
@@ -43,7 +55,9 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
           </IconButton>
         </div>
       ))}
-      <ErrorSubject value="picture">{add.error && <ErrorNotice error={add.error} />}</ErrorSubject>
+      <ErrorSubject value="picture">
+        <ErrorNotice error={add.error} />
+      </ErrorSubject>
       <div>
         <Button kind="quiet" disabled={pictures.length >= MAX_PICTURES || add.isPending} onClick={() => input.current?.click()}>
           <ImagePlus size={16} aria-hidden />
@@ -56,7 +70,7 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
           multiple
           hidden
           onChange={({ currentTarget }) => {
-            add.mutate([...(currentTarget.files ?? [])].slice(0, MAX_PICTURES - pictures.length))
+            void add.run([...(currentTarget.files ?? [])])
             currentTarget.value = ''
           }}
         />

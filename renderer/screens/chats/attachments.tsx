@@ -1,114 +1,124 @@
 /** The files of a message that is being written. Each is checked when it is attached, so the sender knows what it reveals. */
+
 import { X } from 'lucide-react'
 import { useRef, useState } from 'react'
+import { useIntl } from 'react-intl'
 import { chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
-import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
-import type { Output } from '../../../node-core/contract/method.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Checkbox } from '../../components/social/controls.tsx'
+import { errorText, InputError } from '../../components/errors.ts'
+import { formatBytes } from '../../components/format/bytes.ts'
+import { Checkbox } from '../../components/forms/fields.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { fileNote } from '../../components/social/file-notes.ts'
 import social from '../../components/social/social.module.css'
+import type { DraftFile } from '../../queries/message-draft.ts'
+import { useWrite } from '../../queries/write.ts'
+import { newKey } from '../../queries/writes.ts'
 
-export interface Attachment {
-  key: number
-  name: string
-  type: string
-  stored?: Output<(typeof chats)['chats.upload']>
-  isTicked?: boolean
-}
-
-const needsTick = ({ stored }: Attachment): boolean =>
-  !!stored && (stored.check.status === 'unchecked' || stored.check.secrets.length > 0)
+const needsTick = ({ stored: { check } }: DraftFile): boolean => check.status === 'unchecked' || check.secrets.length > 0
 
 /** The files as `chats.send` takes them. */
-export const toSend = (files: readonly Attachment[]) =>
-  files.flatMap(({ name, type, stored }) =>
-    stored ? { blob: stored.blob, name, mime: stored.mime.startsWith('image/') ? stored.mime : type || stored.mime } : [],
-  )
+export const toSend = (files: readonly DraftFile[] = []) =>
+  files.map(({ name, type, stored }) => ({
+    blob: stored.blob,
+    name,
+    mime: stored.mime.startsWith('image/') ? stored.mime : type || stored.mime,
+  }))
 
-export function useAttachments() {
+/** `files` are in the draft. A file joins them once the node has it, even if the user has left. */
+export function useAttachments(
+  files: readonly DraftFile[],
+  setFiles: (next: (current: readonly DraftFile[]) => DraftFile[]) => void,
+) {
+  const text = useText()
+  const intl = useIntl()
   const { upload } = useClient()
-  const [files, setFiles] = useState<Attachment[]>([])
-  const [refused, setRefused] = useState<{ key: number; name: string; error: Error }[]>([])
-  const keys = useRef(0)
-  const change = (key: number, changes: Partial<Attachment>): void =>
-    setFiles((current) => current.map((one) => (one.key === key ? { ...one, ...changes } : one)))
-  const remove = (key: number): void => setFiles((current) => current.filter((one) => one.key !== key))
-  async function store(key: number, file: File): Promise<void> {
-    if (file.size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
-    change(key, { stored: await upload(chats['chats.upload'], {}, file) })
-  }
+  const [uploading, setUploading] = useState<{ id: string; name: string }[]>([])
+  const removed = useRef(new Set<string>())
+  const add = useWrite(
+    async (_, { taken, left }: { taken: { id: string; name: string; file: File }[]; left: File[] }) => {
+      const reasons =
+        left.length > 0
+          ? [text('chat.file.too-many', { limit: chatLimits.files, names: intl.formatList(left.map(({ name }) => name)) })]
+          : []
+      for (const { id, name, file } of taken) {
+        try {
+          if (file.size > chatLimits.fileBytes)
+            throw new InputError(text('chat.file.too-large', { name, size: formatBytes(chatLimits.fileBytes, intl) }))
+          const stored = await upload(chats['chats.upload'], {}, file)
+          if (!removed.current.delete(id)) setFiles((current) => [...current, { id, name, type: file.type, stored }])
+        } catch (error) {
+          if (isVivimError(error, 'unsupported-media-type')) reasons.push(text('redaction.file.damaged', { name }))
+          else reasons.push(error instanceof InputError ? error.message : `${name}: ${errorText(error, text)}`)
+        }
+        setUploading((current) => current.filter((one) => one.id !== id))
+      }
+      if (reasons.length > 0) throw new InputError(reasons.join(' '))
+    },
+    { reload: false },
+  )
   return {
     files,
-    refused,
-    change,
-    remove,
-    isReady: files.every((one) => one.stored && (one.isTicked || !needsTick(one))),
-    attach(added: Iterable<File>): void {
-      for (const file of [...added].slice(0, Math.max(0, chatLimits.files - files.length))) {
-        const [key, name] = [keys.current++, file.name.slice(-200)]
-        setRefused([])
-        setFiles((current) => [...current, { key, name, type: file.type }])
-        store(key, file).catch((error: Error) => {
-          remove(key)
-          setRefused((current) => [...current, { key, name, error }])
-        })
-      }
+    uploading,
+    error: add.error,
+    forgetError: add.reset,
+    isReady: uploading.length === 0 && files.every((one) => one.isTicked || !needsTick(one)),
+    tick: (id: string, isTicked: boolean) =>
+      setFiles((current) => current.map((one) => (one.id === id ? { ...one, isTicked } : one))),
+    remove(id: string): void {
+      if (uploading.some((one) => one.id === id)) removed.current.add(id)
+      setUploading((current) => current.filter((one) => one.id !== id))
+      setFiles((current) => current.filter((one) => one.id !== id))
     },
-    clear(): void {
-      setFiles([])
-      setRefused([])
+    attach([...added]: Iterable<File>): void {
+      if (added.length === 0) return
+      const room = Math.max(0, chatLimits.files - files.length - uploading.length)
+      const taken = added.slice(0, room).map((file) => ({ id: newKey(), name: file.name.slice(-200), file }))
+      setUploading((current) => [...current, ...taken])
+      void add.run({ taken, left: added.slice(room) })
     },
-    /** Puts back the files of a message that could not be sent. */
-    restore: (unsent: readonly Attachment[]): void => setFiles((current) => [...unsent, ...current]),
   }
 }
 
 export function Attachments({
-  attachments: { files, refused, change, remove },
+  attachments: { files, uploading, error, tick, remove },
 }: {
   attachments: ReturnType<typeof useAttachments>
 }) {
   const text = useText()
-  function noteOf({ stored }: Attachment): string {
-    if (!stored) return text('redaction.file.checking')
-    const { secrets } = stored.check
-    return secrets.length > 0 ? text('redaction.file.secrets', { text: `${secrets.join('…, ')}…` }) : fileNote(stored.check, text)
+  function noteOf({ stored: { check } }: DraftFile): string {
+    return check.secrets.length > 0
+      ? text('redaction.file.secrets', { text: `${check.secrets.join('…, ')}…` })
+      : fileNote(check, text)
   }
+  const row = ({ id, name }: { id: string; name: string }, file?: DraftFile) => (
+    <div key={id} className={social.row}>
+      <span className={social.badge}>
+        <bdi>{name}</bdi>
+        <IconButton label={text('chat.detach', { name })} onClick={() => remove(id)}>
+          <X size={16} aria-hidden />
+        </IconButton>
+      </span>
+      <span className={social.soft} role="status">
+        {file ? noteOf(file) : text('redaction.file.checking')}
+      </span>
+      {file && needsTick(file) && (
+        <Checkbox
+          label={text('redaction.file.send', { name })}
+          checked={file.isTicked ?? false}
+          onChange={({ target }) => tick(id, target.checked)}
+        />
+      )}
+    </div>
+  )
+  const waiting = uploading.filter(({ id }) => !files.some((one) => one.id === id))
   return (
     <>
-      {refused.map(({ key, name, error }) =>
-        isVivimError(error, 'unsupported-media-type') ? (
-          <Notice key={key} kind="danger">
-            {text('redaction.file.damaged', { name })}
-          </Notice>
-        ) : (
-          <ErrorNotice key={key} error={error} />
-        ),
-      )}
-      {files.map((file) => (
-        <div key={file.key} className={social.row}>
-          <span className={social.badge}>
-            <bdi>{file.name}</bdi>
-            <IconButton label={text('chat.detach', { name: file.name })} onClick={() => remove(file.key)}>
-              <X size={16} aria-hidden />
-            </IconButton>
-          </span>
-          <span className={social.soft} role="status">
-            {noteOf(file)}
-          </span>
-          {needsTick(file) && (
-            <Checkbox
-              label={text('redaction.file.send', { name: file.name })}
-              checked={file.isTicked ?? false}
-              onChange={({ target }) => change(file.key, { isTicked: target.checked })}
-            />
-          )}
-        </div>
-      ))}
+      <ErrorNotice error={error} />
+      {[...files.map((file) => row(file, file)), ...waiting.map((one) => row(one))]}
     </>
   )
 }

@@ -1,4 +1,3 @@
-import { useMutation } from '@tanstack/react-query'
 import { Download } from 'lucide-react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
@@ -13,6 +12,7 @@ import { NotTold } from '../../components/social/share-state.tsx'
 import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
 import { useAccount } from '../../queries/account.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './bubble.module.css'
 import { LinkedText } from './linked-text.tsx'
 import { MessageActions, type MessageControls, toggleReaction } from './message-actions.tsx'
@@ -149,8 +149,8 @@ function Attachment({
   const { name = '', mime = '', size = 0, stored } = files[index] ?? {}
   const load = async (): Promise<Blob> => (await download(chats['chats.file'], { chat, message, index })).blob()
   const image = useImage([message, index], stored && raster.test(mime) ? load : undefined)
-  const save = useMutation({
-    mutationFn: async () => downloadBlob(new Blob([await load()], { type: 'application/octet-stream' }), name),
+  const save = useWrite(async () => downloadBlob(new Blob([await load()], { type: 'application/octet-stream' }), name), {
+    reload: false,
   })
   return (
     <>
@@ -161,13 +161,13 @@ function Attachment({
         title={text('social.download', { name })}
         disabled={locked}
         aria-busy={save.isPending}
-        onClick={() => save.mutate()}
+        onClick={() => save.run()}
       >
         <Download size={16} aria-hidden />
         <bdi>{name}</bdi>
         <small>{formatBytes(size, intl)}</small>
       </button>
-      {save.error && <ErrorNotice error={save.error} />}
+      <ErrorNotice error={save.error} />
     </>
   )
 }

@@ -46,7 +46,7 @@ export default function ChatSearch({ chat, words, setWords, close, reveal }: Pro
           event.currentTarget.parentElement?.querySelector('a')?.focus()
         }}
       />
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
       <p className={css.soft} role="status">
         {pages[0] && text('updates.search.count', { count: pages[0].total })}
       </p>

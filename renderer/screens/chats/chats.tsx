@@ -16,9 +16,9 @@ import { Count, ListHeading, Row, RowLine } from '../../components/row.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { canPush } from '../../offline/push.ts'
-import { useWrite } from '../../queries/api.ts'
 import { useChatRequests, useChats } from '../../queries/chats.ts'
 import { type Pages, useProfile } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { ChatAvatar } from './avatar.tsx'
 import css from './chats.module.css'
 import { eventText } from './event-line.tsx'
@@ -88,10 +88,10 @@ export default function ChatsScreen({ id, page }: { id: string | undefined; page
 
 function OpenDirect({ who }: { who: string }) {
   const [, navigate] = useLocation()
-  const { mutate, error } = useWrite(chats['chats.open'], {
-    onSuccess: ({ id }) => navigate(`/messages/${id}`, { replace: true }),
+  const { run, error } = useWrite(chats['chats.open'], {
+    done: ({ id }) => navigate(`/messages/${id}`, { replace: true }),
   })
-  useEffect(() => mutate({ who }), [mutate, who])
+  useEffect(() => void run({ who }), [run, who])
   return <Pending error={error} />
 }
 

@@ -1,21 +1,20 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
+import { LimitNote } from '../../components/forms/fields.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { MessageField } from '../../components/social/message-field.tsx'
-import { showSentMessage } from '../../queries/chats.ts'
-import { useSavedDraft } from '../../queries/drafts.ts'
-import { useAction } from '../../queries/social.ts'
-import { type Attachment, Attachments, toSend, useAttachments } from './attachments.tsx'
+import { useMessageDraft } from '../../queries/message-draft.ts'
+import { useWrite } from '../../queries/write.ts'
+import { Attachments, useAttachments } from './attachments.tsx'
 import css from './chats.module.css'
 import { type Composing, isEditable } from './message-actions.tsx'
 import { SharePicker } from './share-picker.tsx'
+import { Unsent, useSend } from './unsent.tsx'
 
 const TYPING_INTERVAL_MS = 3000
 
@@ -32,12 +31,13 @@ interface ComposerProps {
 export function Composer({ chat, members, composing, compose, messages, sent }: ComposerProps) {
   const text = useText()
   const now = useClock()
-  const { call } = useClient()
-  const queries = useQueryClient()
-  const place = `chat ${chat}`
-  const [draft = '', setDraft] = useSavedDraft(place)
-  const attachments = useAttachments()
-  const { files, attach } = attachments
+  const drafting = useMessageDraft(`chat ${chat}`)
+  const { draft, change } = drafting
+  const { files = [], replyTo } = draft
+  const attachments = useAttachments(files, (next) => change((current) => ({ files: next(current.files ?? []) })))
+  const { attach } = attachments
+  const sending = useSend(chat, drafting, sent)
+  const { run: tellTyping } = useWrite(chats['chats.typing'], { background: true })
   const [sharing, setSharing] = useState(false)
   const picker = useRef<HTMLInputElement>(null)
   const field = useRef<HTMLTextAreaElement>(null)
@@ -46,45 +46,30 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
   // An edit has its own text, so the draft of a new message survives it.
   const editing = composing?.mode === 'edit' ? composing.message : undefined
   const [revised, setRevised] = useState('')
-  const value = editing ? revised : draft
-  const edit = useAction()
+  const value = editing ? revised : draft.text
+  const edit = useWrite(chats['chats.edit'], { done: (_, { text }) => text === field.current?.value && compose(undefined) })
   useLayoutEffect(() => {
     if (!composing) return
-    setRevised(composing.message.text)
+    if (composing.mode === 'edit') setRevised(composing.message.text)
+    else change({ replyTo: composing.message.id })
     // The closing menu first returns the focus to its button.
     const frame = requestAnimationFrame(() => field.current?.focus())
     return () => cancelAnimationFrame(frame)
-  }, [composing])
-
-  const send = useMutation({
-    // One scope sends quickly typed messages in their order.
-    scope: { id: place },
-    mutationFn(message: { text: string; files: Attachment[]; composing: Composing | undefined }) {
-      return call(chats['chats.send'], {
-        chat,
-        text: message.text,
-        files: toSend(message.files),
-        replyTo: message.composing?.message.id,
-      })
-    },
-    onSuccess(message) {
-      showSentMessage(queries, message)
-      sent()
-    },
-    onError(_, message) {
-      setDraft((since) => [message.text, since].filter(Boolean).join('\n'))
-      attachments.restore(message.files)
-      if (!composing) compose(message.composing)
-    },
-  })
+  }, [composing, change])
+  const target = editing ?? messages.find(({ id }) => id === replyTo)
+  function cancel(): void {
+    if (!editing) change({ replyTo: undefined })
+    compose(undefined)
+  }
 
   // The Up arrow waits until the last message sent is listed. Otherwise it would edit the one before.
   const [wantsEdit, setWantsEdit] = useState(false)
+  const { answer, reset, isPending } = sending.write
   useEffect(() => {
-    if (messages.some(({ id }) => id === send.data?.id)) send.reset()
-  }, [messages, send.data, send.reset])
-  const awaitsListing = send.isPending || send.isSuccess
-  const isInUse = !!value || !!composing
+    if (messages.some(({ id }) => id === answer?.id) && !sending.write.error) reset()
+  }, [messages, answer, reset, sending.write.error])
+  const awaitsListing = isPending || answer !== undefined
+  const isInUse = Boolean(value || editing || replyTo)
   useEffect(() => {
     if (!wantsEdit || (awaitsListing && !isInUse)) return
     setWantsEdit(false)
@@ -93,16 +78,15 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
   }, [wantsEdit, awaitsListing, isInUse, messages, compose])
 
   function submit(): void {
+    if (!field.current?.reportValidity()) return
     if (editing) {
-      const input = { chat, message: editing.id, text: revised }
-      if (revised.trim()) edit.mutate((call) => call(chats['chats.edit'], input), { onSuccess: () => compose(undefined) })
+      if (revised.trim()) void edit.run({ chat, message: editing.id, text: revised })
       return
     }
-    if ((!draft.trim() && files.length === 0) || !attachments.isReady) return
-    send.mutate({ text: draft.trim(), files, composing })
+    if ((!draft.text.trim() && files.length === 0) || !attachments.isReady) return
+    sending.send()
     compose(undefined)
-    setDraft('')
-    attachments.clear()
+    attachments.forgetError()
     field.current?.focus()
   }
   function type(written: string): void {
@@ -110,27 +94,27 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
       setRevised(written)
       return
     }
-    setDraft(written)
+    change({ text: written })
     if (!written || now() - typed.current < TYPING_INTERVAL_MS) return
     typed.current = now()
-    void Promise.allSettled([call(chats['chats.typing'], { chat })])
+    void tellTyping({ chat })
   }
 
   return (
     <div className={css.composer}>
-      {send.error && <ErrorNotice error={send.error} />}
-      {editing && edit.error && <ErrorNotice error={edit.error} />}
-      {composing && (
+      <Unsent sending={sending} />
+      {editing && <ErrorNotice error={edit.error} />}
+      {(editing || replyTo) && (
         <div className={css.context}>
           <p className={css.names} role="status">
             <b>
-              {editing
-                ? text('chat.editing')
-                : text('chat.replying', { name: composing.message.own ? text('chat.you') : composing.message.from.name })}
+              {editing || !target || target.deleted
+                ? text(editing ? 'chat.editing' : target ? 'chat.replying.gone' : 'chat.replying.earlier')
+                : text('chat.replying', { name: target.own ? text('chat.you') : target.from.name })}
             </b>
-            <span dir="auto">{composing.message.text || composing.message.files[0]?.name || text('chat.shared')}</span>
+            {target && !target.deleted && <span dir="auto">{target.text || target.files[0]?.name || text('chat.shared')}</span>}
           </p>
-          <IconButton label={text('app.cancel')} onClick={() => compose(undefined)}>
+          <IconButton label={text('app.cancel')} onClick={cancel}>
             <X size={16} aria-hidden />
           </IconButton>
         </div>
@@ -152,7 +136,6 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
             ref={field}
             rows={1}
             dir={value ? 'auto' : undefined}
-            maxLength={chatLimits.text}
             aria-label={text('chat.write')}
             placeholder={text('chat.write')}
             value={value}
@@ -161,7 +144,7 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
             readers={members}
             onPaste={({ clipboardData }) => attach(clipboardData.files)}
             onKeyDown={(event) => {
-              if (event.key === 'Escape' && composing) compose(undefined)
+              if (event.key === 'Escape' && (editing || replyTo)) cancel()
               else if (event.key === 'ArrowUp' && !isInUse) setWantsEdit(true)
               else return
               event.preventDefault()
@@ -184,6 +167,7 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
           {editing ? <Check size={20} aria-hidden /> : <SendHorizontal size={20} aria-hidden />}
         </IconButton>
       </div>
+      <LimitNote field={field} limit={chatLimits.text} />
       {sharing && <SharePicker chat={chat} close={() => setSharing(false)} />}
     </div>
   )

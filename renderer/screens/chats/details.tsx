@@ -5,8 +5,11 @@ import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { ActionButton, Field, Fold, Form } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import social from '../../components/social/social.module.css'
@@ -24,23 +27,24 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
       ))}
       {manages && (
         <div>
-          <Fold title={text('chat.add')}>
+          <Disclosure title={text('chat.add')}>
             <PersonPicker
               vivimOnly
               label={text('chat.add.submit')}
               exclude={members.map((member) => member.id)}
-              pick={({ id: who }, call) => call(chats['chats.add'], { chat: id, who })}
+              action={(call, { id: who }) => call(chats['chats.add'], { chat: id, who })}
             />
-          </Fold>
-          <Fold title={text('chat.rename')}>
+          </Disclosure>
+          <Disclosure title={text('chat.rename')}>
             <Form
               keep
+              method={chats['chats.rename']}
               submit={text('social.save')}
               action={(call, field) => call(chats['chats.rename'], { chat: id, name: field('name') })}
             >
-              <Field label={text('chat.name')} name="name" required maxLength={200} defaultValue={name} />
+              <Field label={text('chat.name')} name="name" required defaultValue={name} />
             </Form>
-          </Fold>
+          </Disclosure>
         </div>
       )}
       <div className={social.row}>
@@ -61,10 +65,8 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
         <ActionButton
           label={text('chat.delete')}
           warning={text('chat.delete.text')}
-          action={async (call) => {
-            await call(chats['chats.delete'], { chat: id })
-            navigate('/messages')
-          }}
+          action={(call) => call(chats['chats.delete'], { chat: id })}
+          done={() => navigate('/messages')}
         />
       </div>
     </Modal>
@@ -89,7 +91,7 @@ function Member({ chat, member }: { chat: Chat; member: Person }) {
           />
         )}
       </PersonRow>
-      <Fold title={text('chat.safety')}>
+      <Disclosure title={text('chat.safety')}>
         <p className={css.safety} dir="ltr">
           {number}
         </p>
@@ -100,7 +102,7 @@ function Member({ chat, member }: { chat: Chat; member: Person }) {
             action={(call) => call(chats['safety-numbers.verify'], { person, verified: !verified })}
           />
         </div>
-      </Fold>
+      </Disclosure>
     </div>
   )
 }

@@ -2,14 +2,13 @@
 import { MenuButton, MenuItemCheckbox, MenuProvider } from '@ariakit/react'
 import { Copy, Ellipsis, Pencil, Reply, Trash2 } from 'lucide-react'
 import { useState } from 'react'
-import { type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
+import type { ChatMessage } from '../../../node-core/contract/api/social/chats.ts'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { copyText } from '../../components/copy-text.ts'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import menu from '../../components/overlays/menu.module.css'
 import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
-import type { Action } from '../../queries/social.ts'
 import css from './bubble.module.css'
 
 const quickReactions = ['❤️', '👍', '👎', '😂', '😮', '😢']
@@ -19,18 +18,21 @@ export interface Composing {
   mode: 'reply' | 'edit'
   message: ChatMessage
 }
+/** A reaction or a deletion. */
+export type MessageChange = { chat: string; message: string } & ({ emoji: string } | { everyone: boolean })
 export interface MessageControls {
   /** Whether the chat takes new messages. */
   active: boolean
   compose(composing: Composing): void
-  run(action: Action): void
+  run(change: MessageChange): unknown
 }
 
 /** Choosing your current reaction again removes it. */
-export const toggleReaction =
-  ({ chat, id: message, reactions }: ChatMessage, emoji: string): Action =>
-  (call) =>
-    call(chats['chats.react'], { chat, message, emoji: reactions?.some((one) => one.own && one.emoji === emoji) ? '' : emoji })
+export const toggleReaction = ({ chat, id: message, reactions }: ChatMessage, emoji: string): MessageChange => ({
+  chat,
+  message,
+  emoji: reactions?.some((one) => one.own && one.emoji === emoji) ? '' : emoji,
+})
 
 export const isEditable = ({ own, text, event }: ChatMessage): boolean => own && text !== '' && !event
 
@@ -99,7 +101,7 @@ export function MessageActions({ message, controls: { active, compose, run }, op
           confirm={() => {
             const input = { chat: message.chat, message: message.id, everyone: deleting === 'everyone' }
             setDeleting(undefined)
-            run((call) => call(chats['chats.delete-message'], input))
+            run(input)
           }}
         >
           <p>{text(`chat.erase.${deleting}.text`)}</p>

@@ -5,8 +5,10 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { Checkbox, Field, TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { Checkbox, Field, Form, PagedList, TextArea } from '../../components/social/controls.tsx'
+import { PagedList } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import social from '../../components/social/social.module.css'
@@ -32,10 +34,13 @@ export function NewChat({ close }: { close: () => void }) {
           submit={text('chat.create')}
           action={async (call, field, data) => {
             const members = [...data.getAll('member').map(String), ...field('others').split(/\s+/).filter(Boolean)]
-            show(`/messages/${(await call(chats['chats.create'], { name: field('name'), members })).id}`)
+            return await call(chats['chats.create'], { name: field('name'), members })
           }}
+          keep
+          method={chats['chats.create']}
+          done={({ id }) => show(`/messages/${id}`)}
         >
-          <Field label={text('chat.name')} name="name" required maxLength={200} />
+          <Field label={text('chat.name')} name="name" required />
           <PagedList pages={contacts}>
             {({ id, name, handle }) => <Checkbox key={id} name="member" value={id} label={`${name} (${shortHandle(handle)})`} />}
           </PagedList>
@@ -43,10 +48,7 @@ export function NewChat({ close }: { close: () => void }) {
         </Form>
       ) : (
         <>
-          <PersonPicker
-            label={text('chat.start')}
-            pick={async ({ id: who }, call) => show(`/messages/${(await call(chats['chats.open'], { who })).id}`)}
-          />
+          <PersonPicker label={text('chat.start')} pick={({ id }) => show(`/messages?${new URLSearchParams({ to: id })}`)} />
           <PagedList pages={contacts}>
             {(person) => (
               <PersonRow key={person.id} person={person}>

@@ -5,8 +5,8 @@ import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { ActionButton } from '../../components/social/controls.tsx'
 import { ConversationPicker } from '../../components/social/conversation-picker.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
@@ -43,21 +43,17 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
       review={review}
       search={preview.search}
       policy={{}}
-      notice={preview.error && <ErrorNotice error={preview.error} />}
+      notice={<ErrorNotice error={preview.error} />}
       hint={text('chat.share.copy')}
       actions={
         <ActionButton
           kind="primary"
           label={text('chat.send')}
           disabled={!shown?.content.units.length || !preview.isReady}
-          action={async (call) => {
-            await call(chats['chats.send'], {
-              chat,
-              share: { ...share, nameModel: preview.nameModel },
-              digest: preview.data?.digest,
-            })
-            close()
-          }}
+          action={(call) =>
+            call(chats['chats.send'], { chat, share: { ...share, nameModel: preview.nameModel }, digest: preview.data?.digest })
+          }
+          done={close}
         />
       }
     />

@@ -13,11 +13,12 @@ import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { useMedia } from '../../components/hooks/use-media.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
-import { ActionButton, Pending } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { TimerNote } from '../../components/social/delta-chat/notices.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
 import social from '../../components/social/social.module.css'
@@ -25,14 +26,15 @@ import { NetworkOff } from '../../components/social/social-page.tsx'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useChat } from '../../queries/chats.ts'
 import { useCards } from '../../queries/feed.ts'
-import { keyOf, useAction, usePages, useWrite } from '../../queries/social.ts'
+import { keyOf, usePages } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { ChatAvatar } from './avatar.tsx'
 import { Bubble } from './bubble.tsx'
 import css from './chats.module.css'
 import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
 import { EventLine } from './event-line.tsx'
-import type { Composing } from './message-actions.tsx'
+import type { Composing, MessageChange } from './message-actions.tsx'
 import { PostBubble } from './shared-cards.tsx'
 import { AwaitedKeys, Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
@@ -70,20 +72,22 @@ export function Thread({ id }: { id: string }) {
   const now = useNow(60_000)
   const [composing, compose] = useState<Composing>()
   const [scrolledUp, setScrolledUp] = useState(false)
-  const change = useAction()
+  const change = useWrite<unknown, MessageChange>((call, work) =>
+    'emoji' in work ? call(chats['chats.react'], work) : call(chats['chats.delete-message'], work),
+  )
   const [details, setDetails] = useState(false)
   const [isSearching, setSearching] = useState(false)
   const [words, setWords] = useState('')
   const scroller = useRef<HTMLDivElement>(null)
   const visible = useSyncExternalStore(onVisibilityChange, () => !document.hidden)
-  const { mutate } = useWrite(chats['chats.read'])
+  const { run: markRead } = useWrite(chats['chats.read'], { background: true })
   // The count can arrive before the message that it counts.
   const isReloading = useIsFetching({ queryKey: keyOf(chats['chats.messages']) }) > 0
   const unread = visible && mayWrite && !isReloading && chat?.state === 'active' ? chat.unread : 0
   const until = items?.[0]?.time
   useEffect(() => {
-    if (unread > 0 && until !== undefined) mutate({ chat: id, until })
-  }, [unread, until, id, mutate])
+    if (unread > 0 && until !== undefined) void markRead({ chat: id, until })
+  }, [unread, until, id, markRead])
   if (!chat || !items) return <Pending error={error ?? listError} />
 
   const oldest = (more && items.at(-1)?.time) ?? 0
@@ -92,7 +96,7 @@ export function Thread({ id }: { id: string }) {
   messages.sort((a, b) => a.time - b.time)
   const lastSent = items.find(({ delivery, deleted }) => delivery && !deleted)
   const controls =
-    mayWrite && chat.state !== 'request' ? { active: chat.state === 'active', compose, run: change.mutate } : undefined
+    mayWrite && chat.state !== 'request' ? { active: chat.state === 'active', compose, run: change.run } : undefined
   const toLatest = (): void => scroller.current?.scrollTo({ top: 0 })
   const dayName = (time: number): string => {
     const ago = [0, 1].find((days) => new Date(now - days * DAY_MS).toDateString() === new Date(time).toDateString())
@@ -184,7 +188,7 @@ export function Thread({ id }: { id: string }) {
           <ChevronDown size={20} aria-hidden />
         </IconButton>
       )}
-      {change.error && <ErrorNotice error={change.error} />}
+      <ErrorNotice error={change.error} />
       <p className={css.typing}>{typing.length > 0 && `${intl.formatList(typing)}: ${text('chat.typing')}`}</p>
       {chat.state === 'active' && mayWrite && (
         <Composer chat={id} members={chat.members} composing={composing} compose={compose} messages={items} sent={toLatest} />
@@ -217,8 +221,8 @@ function Request({ chat: { id: chat, owner, members } }: { chat: Chat }) {
             action={async (call) => {
               await call(chats['chats.delete'], { chat })
               if (block && from) await call(people['people.block'], { who: from.id })
-              navigate('/messages')
             }}
+            done={() => navigate('/messages')}
           />
         ))}
       </div>

@@ -4,8 +4,12 @@ import { anonymousPosts, MAX_ANONYMOUS_LENGTH } from '../../../node-core/contrac
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../app/language/language.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { ActionButton, Fold, Form, PagedList, Pending, TextArea } from '../../components/social/controls.tsx'
+import { PagedList, Pending } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
 import { usePages, useRead } from '../../queries/social.ts'
 import own from './anonymous-posts.module.css'
@@ -64,16 +68,16 @@ function Composer({ circle }: { circle: string }) {
   // The form stays during a change of keys, so that a draft is not lost.
   if (state !== 'ready' && state !== 'waiting') return <p className={css.soft}>{text(`anonymous.state.${state}`)}</p>
   return (
-    <Fold title={text('anonymous.submit')}>
+    <Disclosure title={text('anonymous.submit')}>
       <Form
         submit={text('anonymous.submit')}
         action={(call, field) => call(anonymousPosts['anonymous-posts.create'], { circle, text: field('text') })}
       >
-        <TextArea label={text('anonymous.text')} name="text" required rows={4} maxLength={MAX_ANONYMOUS_LENGTH} />
+        <TextArea label={text('anonymous.text')} name="text" required rows={4} limit={MAX_ANONYMOUS_LENGTH} />
         <Notice kind="warning">
           <p>{state === 'waiting' ? text('anonymous.state.waiting') : text('anonymous.warning', { count: possibleAuthors })}</p>
         </Notice>
       </Form>
-    </Fold>
+    </Disclosure>
   )
 }

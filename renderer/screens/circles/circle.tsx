@@ -1,3 +1,4 @@
+import { useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { assignableRole, circles, DEFAULT_ROTATE_DAYS } from '../../../node-core/contract/api/social/circles.ts'
@@ -7,41 +8,56 @@ import { circleVisibility, outranks } from '../../../node-core/contract/social/p
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
+import { Button } from '../../components/button.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Checkbox, Field, Select, TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { More, Rare } from '../../components/more.tsx'
-import { ErrorNotice, ErrorSubject, Notice } from '../../components/notice.tsx'
-import { ActionButton, Checkbox, Field, Form, Pending, Select, Tabs, TextArea } from '../../components/social/controls.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { Confirm } from '../../components/overlays/confirm.tsx'
+import { Pending, Tabs } from '../../components/social/controls.tsx'
 import { Avatar, Monogram, PersonRow } from '../../components/social/person.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
-import { useAction, useRead } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
+import { useWrite, type Write } from '../../queries/write.ts'
 import own from './circle.module.css'
 import { CirclePosts } from './circle-posts.tsx'
 import { InviteButton } from './invite.tsx'
 
 const MAX_FACES = 5
 
+type Ending = 'delete' | 'leave'
+
 export default function CircleScreen({ id: circle }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(circles['circles.get'], { circle })
   const opensMembers = new URLSearchParams(useSearch()).get('tab') === 'members'
+  const [, navigate] = useLocation()
+  // The change removes the circle's page, so its write lives here.
+  const end = useWrite((call, ending: Ending) => call(circles[`circles.${ending}`], { circle }), {
+    about: 'circle',
+    done: () => location.pathname.startsWith('/circles/') && navigate('/circles'),
+  })
   const isShown = data && !isVivimError(error, 'not-found')
   return (
     <ErrorSubject value="circle">
       <SocialPage back={<BackLink to="/circles" name={text('social.nav.circles')} />}>
         {isShown ? (
-          <CirclePage key={circle + opensMembers} circle={data} opensMembers={opensMembers} />
+          <CirclePage key={circle + opensMembers} circle={data} opensMembers={opensMembers} end={end} />
         ) : (
-          <Pending error={error} />
+          <Pending error={!end.isPending && error} />
         )}
       </SocialPage>
     </ErrorSubject>
   )
 }
 
-function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembers: boolean }) {
+function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opensMembers: boolean; end: Write<Ending, unknown> }) {
   const text = useText()
-  const [, navigate] = useLocation()
+  const [isAsking, setAsking] = useState(false)
   const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
   const [tab, setTab] = useEntryState<'posts' | 'library' | 'members' | 'settings'>(
     `tab ${opensMembers}`,
@@ -103,15 +119,24 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
           <NotificationChoice circle={circle} />
           {can.includes('edit') && <CircleSettings circle={circle} />}
           <div>
-            <ActionButton
-              kind="danger"
-              label={text(`social.circle.${ending}`)}
-              warning={text('social.final')}
-              action={async (call) => {
-                await call(circles[`circles.${ending}`], { circle: id })
-                navigate('/circles')
-              }}
-            />
+            <Button kind="danger" aria-busy={end.isPending} onClick={() => setAsking(!end.isPending)}>
+              {text(`social.circle.${ending}`)}
+            </Button>
+            <ErrorNotice error={end.error} />
+            {isAsking && (
+              <Confirm
+                title={text(`social.circle.${ending}`)}
+                action={text(`social.circle.${ending}`)}
+                danger
+                close={() => setAsking(false)}
+                confirm={() => {
+                  setAsking(false)
+                  void end.run(ending)
+                }}
+              >
+                <p>{text('social.final')}</p>
+              </Confirm>
+            )}
           </div>
         </>
       )}
@@ -139,9 +164,8 @@ function WaitingForOwner({ circle: { state, confirmed, waiting, owner, can } }: 
 function Members({ circle: { id: circle, members, waiting, role: ownRole, can } }: { circle: CircleDetail }) {
   const isLeaving = (who: string): boolean => waiting.some(({ action, person }) => action === 'remove' && person.id === who)
   const text = useText()
-  const { mutate, error } = useAction()
-  const assign = (who: string, role: string): void =>
-    mutate((call) => call(circles['circles.set-role'], { circle, who, role: assignableRole.parse(role) }))
+  const { run, error, pending } = useWrite(circles['circles.set-role'])
+  const assign = (who: string, role: string) => run({ circle, who, role: assignableRole.parse(role) })
   return (
     <More>
       {members.map(({ person, role, state }) => (
@@ -156,7 +180,7 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
               <Select
                 label=""
                 aria-label={text('social.circle.role')}
-                value={role}
+                value={pending?.who === person.id ? pending.role : role}
                 onChange={({ target }) => assign(person.id, target.value)}
                 options={assignableRole.options
                   .filter((one) => outranks(ownRole, one))
@@ -176,25 +200,23 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
           )}
         </PersonRow>
       ))}
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
     </More>
   )
 }
 
 function NotificationChoice({ circle: { id: circle, notifications } }: { circle: CircleDetail }) {
   const text = useText()
-  const { mutate, error } = useAction()
+  const { run, error, pending } = useWrite(circles['circles.set-notifications'])
   return (
     <>
       <Select
         label={text('circles.level')}
-        value={notifications}
+        value={pending?.level ?? notifications}
         options={notificationLevel.options.map((one) => [one, text(`circles.level.${one}`)])}
-        onChange={({ target: { value } }) =>
-          mutate((call) => call(circles['circles.set-notifications'], { circle, level: notificationLevel.parse(value) }))
-        }
+        onChange={({ target: { value } }) => run({ circle, level: notificationLevel.parse(value) })}
       />
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
     </>
   )
 }
@@ -204,6 +226,7 @@ function CircleSettings({ circle }: { circle: CircleDetail }) {
   return (
     <Form
       keep
+      method={circles['circles.edit']}
       submit={text('social.save')}
       action={(call, field, data) =>
         call(circles['circles.edit'], {
@@ -217,8 +240,8 @@ function CircleSettings({ circle }: { circle: CircleDetail }) {
         })
       }
     >
-      <Field label={text('social.circle.name')} name="name" required maxLength={200} defaultValue={circle.name} />
-      <TextArea label={text('social.circle.description')} name="description" maxLength={1000} defaultValue={circle.description} />
+      <Field label={text('social.circle.name')} name="name" required defaultValue={circle.name} />
+      <TextArea label={text('social.circle.description')} name="description" defaultValue={circle.description} />
       <Select
         label={text('social.visibility')}
         name="visibility"

@@ -2,7 +2,7 @@ import type { ComponentProps } from 'react'
 import type { Circle } from '../../../node-core/contract/api/social/circles.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Checkbox } from '../../components/social/controls.tsx'
+import { Checkbox } from '../../components/forms/fields.tsx'
 import { useRead } from '../../queries/social.ts'
 
 /** Asks whether an invited person may read the user's earlier posts, unless there are none or the circle shares its history. */

@@ -41,10 +41,10 @@ function InviteDialog({ circle, close }: { circle: CircleDetail; close(): void }
         <PersonPicker
           label={text('social.add')}
           exclude={[...circle.members, ...circle.waiting].map(({ person }) => person.id)}
-          pick={async ({ id: who }, call) => {
-            await call(circles['circles.invite'], { circle: circle.id, who, earlierPosts })
+          action={(call, { id: who }) => call(circles['circles.invite'], { circle: circle.id, who, earlierPosts })}
+          pick={({ id }) => {
             setEarlierPosts(false)
-            setInvited(who)
+            setInvited(id)
           }}
         />
         <p role="status">{name && text(isWaiting ? 'places.circle.waiting.invite' : 'places.circle.invite.done', { name })}</p>

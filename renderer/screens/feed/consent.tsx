@@ -1,7 +1,8 @@
 import { type ConsentRequest, consents } from '../../../node-core/contract/api/social/consents.ts'
 import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
-import { ActionButton, Fold } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { ShareCard } from '../../components/social/share-card.tsx'
 import css from '../../components/social/social.module.css'
@@ -13,7 +14,7 @@ export function Consent({ request }: { request: ConsentRequest }) {
   return (
     <article className={css.card}>
       <ConsentTerms request={request} />
-      {request.answer ? <Fold title={text('social.details')}>{content}</Fold> : content}
+      {request.answer ? <Disclosure title={text('social.details')}>{content}</Disclosure> : content}
       <ConsentAnswers request={request} />
     </article>
   )

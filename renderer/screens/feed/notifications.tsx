@@ -11,11 +11,13 @@ import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { plainText } from '../../components/format/plain-text.ts'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Row, RowLine } from '../../components/row.tsx'
-import { ActionButton, PagedList, Pending } from '../../components/social/controls.tsx'
+import { PagedList, Pending } from '../../components/social/controls.tsx'
 import { Avatar, profilePath } from '../../components/social/person.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
-import { useAction, usePages, useRead } from '../../queries/social.ts'
+import { usePages, useRead } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Consent } from './consent.tsx'
 import { groupedKinds, groupNotices, type NoticeGroup, pathOf, wordsOf } from './notice-groups.ts'
 import css from './notifications.module.css'
@@ -39,7 +41,7 @@ export default function NotificationsScreen() {
   const requests = usePages(people['requests.list'], {})
   const asked = usePages(consents['consents.list'], {})
   const notices = usePages(notifications['notifications.list'], {})
-  const { mutate } = useAction()
+  const { run: markRead } = useWrite(notifications['notifications.read'], { background: true })
   // An open request has its own row, so its notification is left out.
   const requestIds = new Set([...(requests.items ?? []), ...(asked.items ?? [])].map(({ id }) => id))
   const others = notices.items?.filter(({ kind, subject }) => !(subject && kind.endsWith('request') && requestIds.has(subject)))
@@ -49,8 +51,8 @@ export default function NotificationsScreen() {
   const [newSince, setNewSince] = useState(oldestUnread)
   if (oldestUnread < newSince) setNewSince(oldestUnread)
   useEffect(() => {
-    if (until !== undefined) mutate((call) => call(notifications['notifications.read'], { until }))
-  }, [until, mutate])
+    if (until !== undefined) void markRead({ until })
+  }, [until, markRead])
   return (
     <SocialPage title={text('social.nav.notifications')}>
       <PagedList pages={asked}>{(request) => <Consent key={request.id + request.terms} request={request} />}</PagedList>

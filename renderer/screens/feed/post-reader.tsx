@@ -11,7 +11,7 @@ import { filesOf, type LoadFile } from '../../components/social/post-body.tsx'
 import { Actions, PostByline } from '../../components/social/post-card.tsx'
 import social from '../../components/social/social.module.css'
 import type { Thread } from '../../queries/feed.ts'
-import { useWrite } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { SharedReader } from '../reader/shared/shared-reader.tsx'
 import css from './discussion.module.css'
 import { PassageReply } from './passage-reply.tsx'
@@ -74,7 +74,7 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
   if (unread && unread.unit !== mark) setMark(unread.unit)
   const news = text('updates.new', { count: mark === undefined ? 0 : countMessages(content.units.slice(mark)) })
   const end = useRef<HTMLDivElement>(null)
-  const { mutate: markRead } = useWrite(feed['feed.mark-read'])
+  const { run: markRead } = useWrite(feed['feed.mark-read'], { background: true })
   useEffect(() => {
     if (!unread || !isCurrent || !end.current) return
     const observer = new IntersectionObserver((entries) => entries.at(-1)?.isIntersecting && markRead({ id, extent }))
@@ -152,7 +152,14 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
             )}
           </div>
           {mayReply ? (
-            <ReplyForm ref={write} post={post} focused={target === 'reply'} mayQuote={!post.limited} sent={onSent} />
+            <ReplyForm
+              ref={write}
+              units={content.units}
+              post={post}
+              focused={target === 'reply'}
+              mayQuote={!post.limited}
+              sent={onSent}
+            />
           ) : (
             <p className={social.soft}>{text('places.post.closed')}</p>
           )}

@@ -1,10 +1,11 @@
 /** Chooses the passage that a reply is about: from the selection or, without a pointer, by typing it. */
 import { TextQuote, X } from 'lucide-react'
-import { useEffect, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import { MAX_REPLY_LENGTH } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { LimitNote } from '../../components/forms/fields.tsx'
 import css from './discussion.module.css'
 
 export interface Quote {
@@ -56,23 +57,27 @@ export function QuoteButton({ choose }: { choose(quote: Quote): void }) {
 
 export function QuoteField({ value, change }: { value: Quote; change(quote: Quote | undefined): void }) {
   const text = useText()
+  const field = useRef<HTMLTextAreaElement>(null)
   return (
-    <div className={css.quoting}>
-      <textarea
-        className={fields.field}
-        aria-label={text('updates.quote.passage')}
-        placeholder={text('updates.quote.hint')}
-        dir="auto"
-        rows={2}
-        // biome-ignore lint/a11y/noAutofocus: the user has just asked to type a passage.
-        autoFocus={value.quote === ''}
-        maxLength={MAX_REPLY_LENGTH}
-        value={value.quote}
-        onChange={({ target }) => change({ ...value, quote: target.value })}
-      />
-      <IconButton label={text('updates.quote.remove')} onClick={() => change(undefined)}>
-        <X size={16} aria-hidden />
-      </IconButton>
-    </div>
+    <>
+      <div className={css.quoting}>
+        <textarea
+          ref={field}
+          className={fields.field}
+          aria-label={text('updates.quote.passage')}
+          placeholder={text('updates.quote.hint')}
+          dir="auto"
+          rows={2}
+          // biome-ignore lint/a11y/noAutofocus: the user has just asked to type a passage.
+          autoFocus={value.quote === ''}
+          value={value.quote}
+          onChange={({ target }) => change({ ...value, quote: target.value })}
+        />
+        <IconButton label={text('updates.quote.remove')} onClick={() => change(undefined)}>
+          <X size={16} aria-hidden />
+        </IconButton>
+      </div>
+      <LimitNote field={field} limit={MAX_REPLY_LENGTH} />
+    </>
   )
 }

@@ -3,7 +3,8 @@ import { type FeedItem, feed, type Reply } from '../../../node-core/contract/api
 import { useText } from '../../app/language/language.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
-import { ActionButton, Fold } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { privateWith } from '../../components/social/delta-chat/notices.tsx'
 import own from '../../components/social/post.module.css'
 import { LikeButton } from '../../components/social/post-buttons.tsx'
@@ -121,7 +122,7 @@ function ReplyCard({
       data-current={current || undefined}
     >
       <Entry author={author} facts={facts}>
-        {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
+        {warning ? <Disclosure title={text('social.warning', { warning })}>{body}</Disclosure> : body}
         {delivery && delivery.state !== 'delivered' && (
           <span className={css.state}>
             <Ticks delivery={delivery} inWords />
@@ -135,7 +136,7 @@ function ReplyCard({
             </button>
           )}
           {post.permissions.react && reply.permissions?.react !== false && (
-            <LikeButton id={id} likes={reply.likes} liked={reply.liked} />
+            <LikeButton isReply id={id} likes={reply.likes} liked={reply.liked} />
           )}
           {(reply.own || post.own) && (
             <ActionButton

@@ -9,10 +9,12 @@ import { useText } from '../../app/language/language.tsx'
 import { useSlow } from '../../app/use-slow.ts'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Loading } from '../../components/loading.tsx'
-import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Related } from '../../components/related.tsx'
-import { ActionButton, Pending } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { PostMentions } from '../../components/social/mentions.tsx'
 import own from '../../components/social/post.module.css'
@@ -114,7 +116,9 @@ function OpenPost({ thread }: { thread: Thread }) {
               <span>{text('places.limited')}</span>
               <ActionButton
                 label={text('social.open.limited')}
-                action={async (call) => setView({ content: await call(posts['posts.open'], { post: id }), updated })}
+                action={(call) => call(posts['posts.open'], { post: id })}
+                reload={false}
+                done={(content) => setView({ content, updated })}
               />
             </div>
           )}

@@ -5,7 +5,8 @@ import { useEntryState } from '../../app/entry-state.ts'
 import { usePairedDevice } from '../../app/offline-context.tsx'
 import { type News, scrolledBy } from '../../components/social/posts.tsx'
 import { useCards } from '../../queries/feed.ts'
-import { useRead, useWrite } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 
 const MAX_NEWS = 30
 
@@ -34,10 +35,10 @@ export function useNews(isChecking: boolean): News | undefined {
   const joining = data?.items.filter(mayJoin).map(({ id }) => id)
   if (visit && joining && (joining.length > 0 || !visit.ids)) setVisit({ ...visit, ids: [...joining, ...(visit.ids ?? [])] })
 
-  const { mutate: markSeen } = useWrite(feed['feed.mark-seen'])
+  const { run: markSeen } = useWrite(feed['feed.mark-seen'], { background: true })
   const hasBegun = visit !== undefined
   useEffect(() => {
-    if (count > 0 && hasBegun) markSeen({})
+    if (count > 0 && hasBegun) void markSeen({})
   }, [count, hasBegun, markSeen])
 
   if (count > 0 && !visit?.ids && !error && !isDevice) return undefined

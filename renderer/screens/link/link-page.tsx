@@ -1,6 +1,7 @@
 /** A link's share with its thread. It needs no session, and is the same on the node, on the site and for a pasted link. */
+
 // biome-ignore lint/style/noRestrictedImports: runs without a session.
-import { useMutation, useQuery } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { MessageSquareShare, Reply } from 'lucide-react'
 import { type RefObject, useEffect, useId, useMemo, useRef, useState } from 'react'
 import { highlightIn } from '../../../node-core/contract/social/highlight.ts'
@@ -12,13 +13,16 @@ import { findPassage } from '../../../node-core/text/passages.ts'
 import { Article } from '../../../node-core/view/page.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
-import { Field, TextArea } from '../../components/social/controls.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { Field, TextArea } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import css from '../../components/social/links/links.module.css'
 import { ReplyList } from '../../components/social/links/reply-list.tsx'
 import { filesOf } from '../../components/social/post-body.tsx'
 import social from '../../components/social/social.module.css'
+import { withoutSaved } from '../../queries/drafts.ts'
+import { useWrite } from '../../queries/write.ts'
 import { ContinueLink } from './continue-link.tsx'
 
 /** `name` is the reader's, if it is known. */
@@ -118,23 +122,23 @@ function ReplyBox({ link, earlier, name: knownName, field, quote, setQuote }: Bo
   const [name, setName] = useState(knownName)
   const [words, setWords] = useState('')
   const [added, setAdded] = useState<GuestReply[]>([])
-  const send = useMutation({
-    mutationFn: () => link.reply({ name: name.trim(), text: words.trim(), quote }),
-    onSuccess(reply) {
+  const send = useWrite((_, draft: Parameters<OpenedLink['reply']>[0]) => link.reply(draft), {
+    reload: false,
+    answered(reply, draft) {
       setAdded((before) => [...before, reply])
-      setWords('')
+      setWords((typed) => withoutSaved(draft.text)(typed.trimStart()))
       setQuote(undefined)
     },
   })
   return (
     <>
       <ReplyList replies={[...earlier, ...added]} />
-      <form className={social.stack} onSubmit={handleSubmit(() => void (words.trim() && !send.isPending && send.mutate()))}>
+      <PlainForm busy={send.isPending} onSubmit={() => send.run({ name: name.trim(), text: words.trim(), quote })}>
         <Field
           label={text('links.reply.name')}
           required
           autoComplete="nickname"
-          maxLength={guestLimits.name}
+          limit={guestLimits.name}
           value={name}
           onChange={({ target }) => setName(target.value)}
         />
@@ -153,19 +157,21 @@ function ReplyBox({ link, earlier, name: knownName, field, quote, setQuote }: Bo
           label={text('social.reply')}
           required
           rows={3}
-          maxLength={guestLimits.text}
+          limit={guestLimits.text}
           value={words}
           onChange={({ target }) => setWords(target.value)}
         />
         <p className={social.soft}>{text('links.reply.about')}</p>
-        <ErrorSubject value="post">{send.error && <ErrorNotice error={send.error} />}</ErrorSubject>
+        <ErrorSubject value="post">
+          <ErrorNotice error={send.error} />
+        </ErrorSubject>
         <div className={social.row}>
           <Button kind="primary" type="submit" aria-busy={send.isPending}>
             {text('links.reply.send')}
           </Button>
-          <span role="status">{send.isSuccess && text('links.reply.sent')}</span>
+          <span role="status">{send.isDone && text('links.reply.sent')}</span>
         </div>
-      </form>
+      </PlainForm>
     </>
   )
 }

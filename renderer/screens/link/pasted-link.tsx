@@ -8,14 +8,15 @@ import { KitContext } from '../../../node-core/view/kit.ts'
 import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
+import type { Call } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import { appKit } from '../../components/content/kit.ts'
-import { ErrorSubject } from '../../components/notice.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { ActionButton } from '../../components/social/controls.tsx'
 import css from '../../components/social/links/links.module.css'
 import social from '../../components/social/social.module.css'
-import { type Action, useProfile } from '../../queries/social.ts'
+import { useProfile } from '../../queries/social.ts'
 import { LinkPage } from './link-page.tsx'
 
 export default function PastedLink({ pasted, close }: { pasted: string; close(): void }) {
@@ -24,7 +25,7 @@ export default function PastedLink({ pasted, close }: { pasted: string; close():
   const name = useProfile().data?.profile?.name
   const [link, setLink] = useState<OpenedLink>()
   const address = findLink(pasted)
-  const open: Action = async (call) => {
+  async function open(call: Call): Promise<void> {
     const { files, replies, ...share } = await call(webLinks['web-links.open'], { link: pasted })
     setLink({
       ...share,
@@ -59,7 +60,7 @@ export default function PastedLink({ pasted, close }: { pasted: string; close():
         <ErrorSubject value="post">
           <p>{text('links.open.about', { host: address ? serverOf(address) : '' })}</p>
           <div className={social.row}>
-            <ActionButton kind="primary" data-autofocus label={text('links.open')} action={open} />
+            <ActionButton kind="primary" data-autofocus label={text('links.open')} action={open} reload={false} />
           </div>
         </ErrorSubject>
       )}

@@ -1,6 +1,6 @@
 import { type PersonDetails, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
-import { ActionButton } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import css from '../../components/social/social.module.css'
 
 export function FollowButton({ person: { id: who, blocked, following, follower } }: { person: PersonDetails }) {

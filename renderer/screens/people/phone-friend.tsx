@@ -5,7 +5,10 @@ import { deltaChat } from '../../../node-core/contract/api/social/delta-chat.ts'
 import { MAX_NAME_LENGTH, type PersonDetails } from '../../../node-core/contract/api/social/people.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
-import { ActionButton, Field, Fold, Form } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { PhoneInvite } from '../../components/social/delta-chat/phone-invite.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import css from '../../components/social/social.module.css'
@@ -37,13 +40,15 @@ export function PhoneFriend({ person }: { person: PersonDetails }) {
         <MessageLink id={id} />
         <ActionButton
           label={text('delta.person.invite')}
-          action={async (call) => setLink((await call(deltaChat['delta-chat.reinvite'], { id })).link)}
+          action={(call) => call(deltaChat['delta-chat.reinvite'], { id })}
+          done={(invite) => setLink(invite.link)}
         />
         <ActionButton
           kind="quiet"
           label={text('social.remove')}
           warning={text('delta.person.remove', { name })}
-          action={(call) => call(deltaChat['delta-chat.remove'], { id }).then(() => navigate('/people'))}
+          action={(call) => call(deltaChat['delta-chat.remove'], { id })}
+          done={() => navigate('/people')}
         />
       </div>
       {link && (
@@ -58,15 +63,15 @@ export function PhoneFriend({ person }: { person: PersonDetails }) {
           <ActionButton label={text('delta.person.retry')} action={(call) => call(delivery['delivery.retry'], {})} />
         </div>
       )}
-      <Fold title={text('devices.rename')}>
+      <Disclosure title={text('devices.rename')}>
         <Form
           keep
           submit={text('social.save')}
           action={(call, field) => call(deltaChat['delta-chat.rename'], { id, name: field('name') })}
         >
-          <Field label={text('delta.person.name')} name="name" required maxLength={MAX_NAME_LENGTH} defaultValue={name} />
+          <Field label={text('delta.person.name')} name="name" required limit={MAX_NAME_LENGTH} defaultValue={name} />
         </Form>
-      </Fold>
+      </Disclosure>
     </>
   )
 }

@@ -9,11 +9,13 @@ import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
-import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { Avatar } from '../../components/social/person.tsx'
@@ -139,14 +141,6 @@ function OwnActions({ profile }: { profile: Profile }) {
       {editing && (
         <Modal title={text('social.profile.edit')} close={() => setEditing(false)}>
           <ProfileForm profile={profile} saved={() => setEditing(false)} />
-          {profile.avatar && (
-            <div>
-              <ActionButton
-                label={text('social.profile.picture.remove')}
-                action={(call) => call(people['profile.remove-avatar'], {})}
-              />
-            </div>
-          )}
         </Modal>
       )}
     </>
@@ -164,10 +158,10 @@ const Actions = ({ person }: { person: PersonDetails }) => (
 function Addresses({ person: { id, handle } }: { person: PersonDetails }) {
   const text = useText()
   return (
-    <Fold title={text('social.details')}>
+    <Disclosure title={text('social.details')}>
       <code dir="ltr">@{handle}</code>
       <code dir="ltr">{id}</code>
-    </Fold>
+    </Disclosure>
   )
 }
 

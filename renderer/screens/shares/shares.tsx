@@ -8,17 +8,23 @@ import { actions } from '../../../node-core/contract/social/policy.ts'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
+import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
-import { ErrorSubject } from '../../components/notice.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { Confirm } from '../../components/overlays/confirm.tsx'
 import { Fact, Facts } from '../../components/parts.tsx'
-import { ActionButton, Fold, PagedList, Pending } from '../../components/social/controls.tsx'
+import { PagedList, Pending } from '../../components/social/controls.tsx'
 import DeviceDrafts from '../../components/social/device-drafts.tsx'
 import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { AwaitedDeletion } from '../../components/social/links/hosted-link.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { RestoredLinks } from '../../components/social/restored-links.tsx'
+import { revokeShares, useOpenLinksWarning } from '../../components/social/revoking.ts'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { ShareCard } from '../../components/social/share-card.tsx'
 import { LostLink, ShareLink } from '../../components/social/share-link.tsx'
@@ -30,6 +36,7 @@ import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { WaitingChanges } from '../../components/waiting-changes.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
+import { useWrite } from '../../queries/write.ts'
 
 export default function SharesScreen({ id }: { id: string | undefined }) {
   const text = useText()
@@ -38,7 +45,7 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
     <ErrorSubject value="share">
       {id ? (
         <SocialPage back={<BackLink to="/shares" name={title} />}>
-          <ShareDetails id={id} />
+          <ShareDetails key={id} id={id} />
         </SocialPage>
       ) : (
         <SocialPage title={title}>
@@ -114,15 +121,38 @@ function ShareDetails({ id }: { id: string }) {
   const text = useText()
   const [, navigate] = useLocation()
   const { data: share, error } = useRead(shares['shares.get'], { share: id })
+  const warnOfLinks = useOpenLinksWarning()
+  const [isAsking, setAsking] = useState(false)
+  // While a link may still open, this page stays, because it says so.
+  const revoke = useWrite((call) => revokeShares(call, [id]), {
+    confirm: warnOfLinks,
+    done: (hosts) => hosts?.length === 0 && navigate('/shares'),
+  })
   if (!share) return <Pending error={error} />
   const { content, history } = share
   const isDraft = share.state === 'draft'
+  const ending = text(isDraft ? 'social.delete' : 'social.shares.revoke')
   return (
     <>
       <h1 dir="auto">{nameOf(share) || text('social.post')}</h1>
       <ShareFacts share={share} />
       <Recipients share={share} />
       <AwaitedDeletion share={share} />
+      <ErrorNotice error={revoke.error} />
+      {isAsking && (
+        <Confirm
+          title={ending}
+          action={ending}
+          danger
+          close={() => setAsking(false)}
+          confirm={() => {
+            setAsking(false)
+            void revoke.run()
+          }}
+        >
+          <p>{text(isDraft ? 'social.final' : 'social.share.revoking')}</p>
+        </Confirm>
+      )}
       {!content && <GuestReplies share={id} />}
       {share.stakeholders.map(({ person, answer }) => (
         <PersonRow key={person.id} person={person}>
@@ -138,14 +168,9 @@ function ShareDetails({ id }: { id: string }) {
               source={share.source}
               share={share}
             />
-            <ActionButton
-              label={text(isDraft ? 'social.delete' : 'social.shares.revoke')}
-              warning={text(isDraft ? 'social.final' : 'social.share.revoking')}
-              action={async (call) => {
-                await call(shares['shares.revoke'], { share: id })
-                navigate('/shares')
-              }}
-            />
+            <Button aria-busy={revoke.isPending} onClick={() => setAsking(!revoke.isPending)}>
+              {ending}
+            </Button>
             {share.state === 'active' && (
               <Link href={`/post/${id}`} className={css.action}>
                 {text('places.share.open')}
@@ -156,24 +181,24 @@ function ShareDetails({ id }: { id: string }) {
           <ShareLink share={share} />
           <GuestReplies share={id} />
           <ShareCard key={share.digest} id={id} post={{ content, highlight: share.highlight }} />
-          <Fold title={text('social.shares.as')}>
+          <Disclosure title={text('social.shares.as')}>
             <ViewAs share={id} highlight={share.highlight} limited={Boolean(share.policy.maxViews)} />
-          </Fold>
+          </Disclosure>
         </>
       )}
       {share.delivery?.lastingKey && (
-        <Fold title={text('social.details')}>
+        <Disclosure title={text('social.details')}>
           <p>{text('places.share.lasting-key', { names: share.delivery.lastingKey.map(({ name }) => name).join(', ') })}</p>
-        </Fold>
+        </Disclosure>
       )}
       {history.length > 0 && (
-        <Fold title={text('social.shares.history')}>
+        <Disclosure title={text('social.shares.history')}>
           {history.map(({ person, answer, time, statement }) => (
             <p key={statement}>
               <bdi>{person.name}</bdi>: {text(`social.answer.${answer}`)} · <TimeAgo time={time} />
             </p>
           ))}
-        </Fold>
+        </Disclosure>
       )}
     </>
   )
@@ -187,13 +212,15 @@ function ViewAs({ share, ...card }: { share: string } & Pick<CardSource, 'highli
       <PersonPicker
         anyone
         label={text('social.check')}
-        pick={async ({ id: who }, call) => setResult(await call(shares['shares.view-as'], { share, who }))}
+        action={async (call, { id: who }) => setResult(await call(shares['shares.view-as'], { share, who }))}
       />
       <div>
         <ActionButton
           kind="quiet"
           label={text('places.share.visitor')}
-          action={async (call) => setResult(await call(shares['shares.view-as'], { share }))}
+          action={(call) => call(shares['shares.view-as'], { share })}
+          reload={false}
+          done={setResult}
         />
       </div>
       {result && (

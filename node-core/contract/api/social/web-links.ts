@@ -8,7 +8,7 @@ import { pageParts } from '../../social/page-parts.ts'
 import { postId } from '../../social/post.ts'
 import { fileLanguages } from '../../social/share-file.ts'
 import { manifest } from '../../social/share-package.ts'
-import { count, pageOf } from '../fields.ts'
+import { count, pageOf, retryKey } from '../fields.ts'
 import { share, shares } from './shares.ts'
 
 const access = { kind: 'json', callers: 'session', capability: 'share', reads: 'everything' } as const
@@ -109,7 +109,7 @@ export const webLinks = defineMethods({
     ...access,
     http: 'POST /api/v1/shares/{share}/guest-replies',
     summary: 'Answers a share’s guests. Everyone with the link can read the answer.',
-    input: z.strictObject({ share: postId, text: guestDraft.shape.text }),
+    input: z.strictObject({ share: postId, text: guestDraft.shape.text, key: retryKey }),
     output: guestReply,
     errors: ['not-found', 'link-not-ready', 'link-thread-full', ...hostErrors],
   },

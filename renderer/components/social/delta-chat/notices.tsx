@@ -6,8 +6,8 @@ import type { PolicyInput } from '../../../../node-core/contract/api/social/shar
 import type { Person } from '../../../../node-core/contract/social/person.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useDeltaChat } from '../../../queries/delta-chat.ts'
+import { ActionButton } from '../../forms/action-button.tsx'
 import { Notice } from '../../notice.tsx'
-import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
 
 function usePhoneNames(policy: PolicyInput, enabled: boolean): string[] {

@@ -2,9 +2,12 @@ import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { guestLimits } from '../../../../node-core/contract/social/links/replies.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useSavedDraft } from '../../../queries/drafts.ts'
+import { withoutSaved } from '../../../queries/drafts.ts'
+import { useMessageDraft } from '../../../queries/message-draft.ts'
 import { useRead } from '../../../queries/social.ts'
-import { ActionButton, Form, TextArea } from '../controls.tsx'
+import { ActionButton } from '../../forms/action-button.tsx'
+import { TextArea } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
 import { ReplyList } from './reply-list.tsx'
@@ -33,23 +36,24 @@ export function GuestReplies({ share }: { share: string }) {
 
 function Answer({ share }: { share: string }) {
   const text = useText()
-  const [draft = '', setDraft] = useSavedDraft(`guests ${share}`)
+  const { draft, change } = useMessageDraft(`guests ${share}`)
   return (
     <Form
       kind="plain"
       submit={text('links.answer.send')}
       action={async (call) => {
-        await call(webLinks['web-links.answer'], { share, text: draft })
-        setDraft('')
+        await call(webLinks['web-links.answer'], { share, text: draft.text, key: draft.key || undefined })
+        return draft.text
       }}
+      answered={(sent) => change((current) => ({ text: withoutSaved(sent)(current.text) }))}
     >
       <TextArea
         label={text('links.answer')}
         required
         rows={2}
-        maxLength={guestLimits.text}
-        value={draft}
-        onChange={({ target }) => setDraft(target.value)}
+        limit={guestLimits.text}
+        value={draft.text}
+        onChange={({ target }) => change({ text: target.value })}
       />
     </Form>
   )

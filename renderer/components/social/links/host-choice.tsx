@@ -7,8 +7,13 @@ import { useText } from '../../../app/language/language.tsx'
 import type { Suggestion } from '../../../queries/host-suggestion.ts'
 import { useRead } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
-import { ErrorNotice, ErrorSubject } from '../../notice.tsx'
-import { ActionButton, Field, Fold, Form } from '../controls.tsx'
+import { ErrorSubject } from '../../errors.ts'
+import { ActionButton } from '../../forms/action-button.tsx'
+import { Disclosure } from '../../forms/disclosure.tsx'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { limitOf } from '../../forms/limits.ts'
+import { ErrorNotice } from '../../notice.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
 
@@ -43,7 +48,7 @@ export function SuggestedHost({ suggestion: { host, error, next }, children }: {
             : text('links.host.looking')}
         </p>
       )}
-      <Fold title={text('links.host.another')} isSet={Boolean(error)}>
+      <Disclosure title={text('links.host.another')} isSet={Boolean(error)}>
         {host && (
           <div>
             <Button onClick={next}>{text('links.host.next')}</Button>
@@ -51,7 +56,7 @@ export function SuggestedHost({ suggestion: { host, error, next }, children }: {
         )}
         <HostChooser />
         {children}
-      </Fold>
+      </Disclosure>
     </div>
   )
 }
@@ -76,7 +81,9 @@ export function HostChooser() {
         ) : (
           <ActionButton
             label={text('links.host.find')}
-            action={async (call) => setListed((await call(webLinks['web-links.find-hosts'], {})).items)}
+            action={(call) => call(webLinks['web-links.find-hosts'], {})}
+            reload={false}
+            done={({ items }) => setListed(items)}
           />
         )}
       </div>
@@ -92,7 +99,7 @@ export function HostChooser() {
           dir="ltr"
           inputMode="url"
           autoCapitalize="off"
-          maxLength={200}
+          limit={limitOf(webLinks['web-links.set-host'], 'url')}
         />
       </Form>
     </ErrorSubject>
@@ -109,7 +116,7 @@ export function ChosenHost({ host: { url, viewer, lifetime, replies } }: { host:
         {lifetime !== null && text('links.host.lifetime', { days: Math.ceil(lifetime / DAY) })}{' '}
         {!replies && text('links.host.no-replies')}
       </p>
-      <Fold key={url} title={text('links.host.change')}>
+      <Disclosure key={url} title={text('links.host.change')}>
         <HostChooser />
         <div>
           <ActionButton
@@ -118,7 +125,7 @@ export function ChosenHost({ host: { url, viewer, lifetime, replies } }: { host:
             action={(call) => call(webLinks['web-links.set-host'], { url: null })}
           />
         </div>
-      </Fold>
+      </Disclosure>
     </>
   )
 }

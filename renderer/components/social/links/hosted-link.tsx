@@ -7,12 +7,13 @@ import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useSuggestion } from '../../../queries/host-suggestion.ts'
-import { useAction } from '../../../queries/social.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { copyText } from '../../copy-text.ts'
-import { ErrorNotice, ErrorSubject, Notice } from '../../notice.tsx'
+import { ErrorSubject } from '../../errors.ts'
+import { ActionButton } from '../../forms/action-button.tsx'
+import { ErrorNotice, Notice } from '../../notice.tsx'
 import { Progress } from '../../progress.tsx'
-import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
 import { ChosenHost, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
@@ -76,27 +77,29 @@ export function MakeLink({ share, invite, failure, failedAt, copied }: MakeProps
   const text = useText()
   const host = useLinkHost()
   const language = usePageLanguage()
-  const { mutate, error, isPending, isIdle } = useAction()
+  const { run, error, isPending, isDone } = useWrite(
+    async (call, { url, files }: { url: string; files: boolean }) => {
+      if (url !== host?.url) await call(webLinks['web-links.set-host'], { url })
+      return await call(webLinks['web-links.upload'], { share: share.id, host: url, invite, language, files })
+    },
+    { done: async ({ link }) => copied && link && (await copyText(link)) && copied() },
+  )
   const [hadFiles, setHadFiles] = useState(true)
   // A host that was tried is not suggested again.
   const [tried, setTried] = useState(failedAt ? [failedAt] : [])
   const [wantsHost, setWantsHost] = useState(false)
-  const problem = isIdle ? failure : error
+  const problem = isPending || isDone ? undefined : (error ?? failure)
   const hasFailed = Boolean(problem) && host?.url === tried.at(-1)
   const isSuggesting = !isPending && (host ? hasFailed && isHostFault(problem) : wantsHost)
   const suggestion = useSuggestion(isSuggesting, tried)
-  const { id, state, hostedLink, reachable, policy } = share
+  const { state, hostedLink, reachable, policy } = share
   if (host === undefined || policy.maxViews || (!host && reachable && !hostedLink)) return null
   if (state !== 'active') return <p className={css.soft}>{text('links.waiting')}</p>
   if (isPending) return <Uploading host={nameOfHost(tried.at(-1) ?? '')} />
   function upload(url: string, files: boolean): void {
     setHadFiles(files)
     setTried([...tried.filter((one) => one !== url), url])
-    mutate(async (call) => {
-      if (url !== host?.url) await call(webLinks['web-links.set-host'], { url })
-      const { link } = await call(webLinks['web-links.upload'], { share: id, host: url, invite, language, files })
-      if (copied && link && (await copyText(link))) copied()
-    })
+    void run({ url, files })
   }
   // A host's refusal does not say whether the size was the cause.
   const mayShrink = hadFiles && Boolean(share.hasFiles) && isVivimError(problem, 'link-too-large', 'link-host-refused')

@@ -1,6 +1,7 @@
 /** The share dialog's part for a link: where it is kept, and whether readers may reply. */
 
 import { useIntl } from 'react-intl'
+import type { z } from 'zod'
 import type { PolicyInput, Share } from '../../../../node-core/contract/api/social/shares.ts'
 import { type LinkHost, webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { MINUTE } from '../../../../node-core/contract/durations.ts'
@@ -11,9 +12,9 @@ import type { Client } from '../../../client.ts'
 import { useSuggestion } from '../../../queries/host-suggestion.ts'
 import { useRole } from '../../../queries/hosting.ts'
 import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
-import { copyText } from '../../copy-text.ts'
+import { Disclosure } from '../../forms/disclosure.tsx'
+import { Checkbox } from '../../forms/fields.tsx'
 import { Notice } from '../../notice.tsx'
-import { Checkbox, Fold } from '../controls.tsx'
 import { GetAddress, NeedsAddress } from '../share-link.tsx'
 import { ChosenHost, HostChooser, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
@@ -30,6 +31,8 @@ export interface LinkOutcome {
   error?: unknown
   failedAt?: string | undefined
 }
+
+export type LinkUpload = z.input<(typeof webLinks)['web-links.upload']['input']>
 
 interface Choices {
   policy: PolicyInput
@@ -76,20 +79,11 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
     async agree(call: Client['call']): Promise<void> {
       if (suggestion.host) await call(webLinks['web-links.set-host'], { url: suggestion.host.url })
     },
-    /** Nothing is uploaded before consent or the start time. */
-    uploads: (saved: Share): boolean => usesHost && saved.state === 'active' && saved.hostedLink?.state !== 'live',
-    /** Uploads a share that was just saved, and copies its link. */
-    async finish(call: Client['call'], saved: Share, invite: string | undefined): Promise<{ share: Share } & LinkOutcome> {
-      const uploads = this.uploads(saved)
-      try {
-        const input = { share: saved.id, invite, language, host: hostUrl, files: hosted?.files }
-        const done = uploads ? await call(webLinks['web-links.upload'], input) : saved
-        const isFresh = done.reachable && done.state === 'active' && done.link !== share?.link && (uploads || !invite)
-        return { share: done, isCopied: Boolean(isFresh && done.link && (await copyText(done.link))) }
-      } catch (error) {
-        return { share: saved, error, failedAt: hostUrl }
-      }
-    },
+    /** The upload that a saved share needs. Nothing is uploaded before consent or the start time. */
+    uploadOf: (saved: Share, invite: string | undefined): LinkUpload | undefined =>
+      usesHost && saved.state === 'active' && saved.hostedLink?.state !== 'live'
+        ? { share: saved.id, invite, language, host: hostUrl, files: hosted?.files }
+        : undefined,
   }
 }
 
@@ -116,9 +110,9 @@ export function LinkOptions({ plan, isLink, replies, setReplies }: Props) {
         </SuggestedHost>
       )}
       {mayWantHost && (
-        <Fold title={text('links.host.offer')}>
+        <Disclosure title={text('links.host.offer')}>
           <HostChooser />
-        </Fold>
+        </Disclosure>
       )}
       {isLink && (isNew ? isRuledOut : !hosted) && <NeedsAddress kind="link" />}
       {isRuledOut && (

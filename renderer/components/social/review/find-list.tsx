@@ -4,8 +4,8 @@ import type { Mark } from '../../../../node-core/contract/api/social/share-previ
 import { MAX_PHRASE_LENGTH } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
-import { handleSubmit } from '../../forms/handle-submit.ts'
-import { Field } from '../controls.tsx'
+import { Field } from '../../forms/fields.tsx'
+import { PlainForm } from '../../forms/form.tsx'
 import { HideByDefault } from '../hide-by-default.tsx'
 import social from '../social.module.css'
 import css from './review.module.css'
@@ -59,15 +59,15 @@ export function FindList({ review }: { review: Review }) {
             </fieldset>
           ),
       )}
-      <form className={social.inline} onSubmit={handleSubmit(() => review.hideTexts([typed]) && setTyped(''))}>
+      <PlainForm className={social.inline} onSubmit={() => review.hideTexts([typed]) && setTyped('')}>
         <Field
           label={text('social.share.redact.more')}
-          maxLength={MAX_PHRASE_LENGTH}
+          limit={MAX_PHRASE_LENGTH}
           value={typed}
           onChange={({ target }) => setTyped(target.value)}
         />
         <Button type="submit">{text('redaction.hide')}</Button>
-      </form>
+      </PlainForm>
       {review.source.hidePersonal && <HideByDefault label={text('redaction.personal.remember')} />}
     </section>
   )

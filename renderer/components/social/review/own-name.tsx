@@ -1,7 +1,7 @@
 /** Asks whether a name beside an email address is the user's own. The node remembers the answer, and does not ask again. */
 import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useWrite } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { ErrorNotice, Notice } from '../../notice.tsx'
 import css from './review.module.css'
@@ -9,13 +9,14 @@ import type { Review } from './use-review.ts'
 
 export function OwnNameQuestion({ review }: { review: Review }) {
   const text = useText()
-  const write = useWrite(shares['shares.set-words'])
+  const write = useWrite(shares['shares.set-words'], { reload: false })
   // Skip the question for a plain post, whose words the user has just typed.
   const asked = review.preview?.nameModel && review.preview.ownName
-  if (!asked || write.isSuccess) return null
+  if (!asked || write.isDone) return null
   const { id, text: name } = asked
-  const answer = (isOwn: boolean): void =>
-    write.mutate({ names: [{ name, isOwn }] }, { onSuccess: () => isOwn && review.set([id], true) })
+  async function answer(isOwn: boolean): Promise<void> {
+    if ((await write.run({ names: [{ name, isOwn }] })) && isOwn) review.set([id], true)
+  }
   return (
     <Notice>
       <div className={css.document}>
@@ -23,7 +24,7 @@ export function OwnNameQuestion({ review }: { review: Review }) {
         <Button onClick={() => answer(true)}>{text('redaction.own-name.yes')}</Button>
         <Button onClick={() => answer(false)}>{text('redaction.own-name.no')}</Button>
       </div>
-      {write.error && <ErrorNotice error={write.error} />}
+      <ErrorNotice error={write.error} />
     </Notice>
   )
 }

@@ -4,8 +4,9 @@ import { type ReactNode, useState } from 'react'
 import { type PolicyInput, widensQuote } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useIsAway } from '../../../app/offline-context.tsx'
+import type { Call } from '../../../client.ts'
 import type { NameSearch } from '../../../queries/share-preview.ts'
-import { type Action, useAction } from '../../../queries/social.ts'
+import { useWrite, type WriteOptions } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { useMedia } from '../../hooks/use-media.ts'
 import { ErrorNotice, Notice } from '../../notice.tsx'
@@ -109,25 +110,25 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, not
   )
 }
 
-interface SendProps {
+interface SendProps<Answer> extends WriteOptions<void, Answer> {
   review: Review
   /** The content goes where it cannot be taken back: into a file, behind a link or to the public. */
   isExposed: boolean
   label: string
   disabled: boolean
-  action: Action
+  action(call: Call): Promise<Answer>
 }
 
 /** Asks first if exposed content shows details that the user has not looked at. */
-export function SendButton({ review, isExposed, label, disabled, action }: SendProps) {
+export function SendButton<Answer>({ review, isExposed, label, disabled, action, ...options }: SendProps<Answer>) {
   const text = useText()
-  const { mutate, error, isPending } = useAction()
+  const { run, error, isPending } = useWrite(action, options)
   const [isAsking, setAsking] = useState(false)
   const sentence = useVisibleSentence(review.details)
   const left = useLeftSentence(review)
   function send(): void {
     setAsking(false)
-    if (!isPending) mutate(action)
+    void run()
   }
   return (
     <>
@@ -135,11 +136,15 @@ export function SendButton({ review, isExposed, label, disabled, action }: SendP
         kind="primary"
         disabled={disabled}
         aria-busy={isPending}
-        onClick={() => (isExposed && review.hasUnseen ? setAsking(true) : send())}
+        onClick={({ detail }) => {
+          if (detail > 1 || isPending) return
+          if (isExposed && review.hasUnseen) setAsking(true)
+          else send()
+        }}
       >
         {label}
       </Button>
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
       {isAsking && (
         <Modal title={text('redaction.ask.title')} close={() => setAsking(false)}>
           <p>

@@ -2,7 +2,7 @@ import { shareUpdates } from '../../../../node-core/contract/api/social/share-up
 import type { PolicyInput } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import type { Client } from '../../../client.ts'
-import { Checkbox } from '../controls.tsx'
+import { Checkbox } from '../../forms/fields.tsx'
 import css from '../social.module.css'
 
 export type FollowMode = 'off' | 'ask' | 'automatic'

@@ -8,10 +8,11 @@ import { type Share, shares } from '../../../../node-core/contract/api/social/sh
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useAction, useRead, useSnapshot } from '../../../queries/social.ts'
+import { useRead, useSnapshot } from '../../../queries/social.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
+import { ActionButton } from '../../forms/action-button.tsx'
 import { ErrorNotice } from '../../notice.tsx'
-import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 import { FollowChoice, type FollowMode, setFollowing } from './follow-choice.tsx'
@@ -73,7 +74,8 @@ function ShareProgress({
         <ActionButton
           kind="primary"
           label={text('updates.send', { count: waiting.messages ?? 0 })}
-          action={(call) => sendWaiting(call, ready).then(updated)}
+          action={(call) => sendWaiting(call, ready)}
+          done={updated}
         />
       )}
       {isBehind && (
@@ -104,15 +106,10 @@ export function KeepUp({ share }: { share: Share }) {
   const text = useText()
   const intl = useIntl()
   const following = useFollowing(share.id)
-  const { mutate, error, isPending } = useAction()
-  const [chosen, setChosen] = useState<FollowMode>('off')
+  const { run: change, error, pending } = useWrite((call, next: FollowMode) => setFollowing(call, share.id, next, share.policy))
   if (!share.conversation || !['active', 'pending', 'scheduled'].includes(share.state)) return null
   const mode = !following || following.ended ? 'off' : following.automatic ? 'automatic' : 'ask'
   const reasons = mode === 'off' ? [] : (following?.waiting?.reasons ?? [])
-  function change(next: FollowMode): void {
-    setChosen(next)
-    mutate((call) => setFollowing(call, share.id, next, share.policy))
-  }
   return (
     <div className={css.stack}>
       <ShareProgress share={share} conversation={share.conversation} />
@@ -130,10 +127,8 @@ export function KeepUp({ share }: { share: Share }) {
           </Button>
         </div>
       )}
-      {share.hostedLink?.state !== 'live' && (
-        <FollowChoice mode={isPending ? chosen : mode} change={change} policy={share.policy} />
-      )}
-      {error && <ErrorNotice error={error} />}
+      {share.hostedLink?.state !== 'live' && <FollowChoice mode={pending ?? mode} change={change} policy={share.policy} />}
+      <ErrorNotice error={error} />
     </div>
   )
 }

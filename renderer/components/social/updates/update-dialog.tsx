@@ -6,7 +6,6 @@ import { countMessages } from '../../../../node-core/contract/social/turns.ts'
 import { plainLine } from '../../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
-import type { Action } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
@@ -48,16 +47,6 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
   const hasNews = data !== undefined && (data.turns > 0 || Boolean(data.notUnderstood))
   const preview = hasNews && !error ? data : undefined
   const review = useReview({ preview, source: choices, change, isCurrent: isCurrent && previewed === choices })
-  const send: Action = async (call) => {
-    try {
-      await call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
-    } catch (cause) {
-      // The conversation may have grown since the preview.
-      void refetch()
-      throw cause
-    }
-    sent()
-  }
   return (
     <ReviewDialog
       title={text('updates.title')}
@@ -74,7 +63,12 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
             isExposed={isExposed}
             disabled={!isReady || previewed !== choices || (!hasNews && !removes)}
             label={removes || !data?.messages ? text('updates.title') : text('updates.add', { count: data.messages })}
-            action={send}
+            action={(call) =>
+              call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
+            }
+            // The conversation may have grown since the preview.
+            failed={() => refetch()}
+            done={sent}
           />
         </>
       }
