@@ -165,21 +165,39 @@ export function grantInForce(authority: Authority, own: Grant): Grant {
 
 /** The cutoff of the device that holds the grant `own`. */
 export function cutoffForGrant(authority: Authority, own: Grant): Cutoff | undefined {
-  const roots = rootsOf(authority)
   const grant = grantInForce(authority, own)
-  const index = roots.findIndex(({ did }) => did === grant.issuer)
-  if (index >= 0) {
-    for (let at = index; at < roots.length - 1; at++)
-      if (!successionTo(authority, at)?.devices.includes(grant.device)) return ALL_VOID
-  } else {
+  if (!rootsOf(authority).some(({ did }) => did === grant.issuer)) {
     const announcement = announcementOf(authority, grant)
     if (!announcement || announcement.device !== grant.issuer || !isEventValid(authority, announcement)) return ALL_VOID
   }
-  const above = new Set(ancestorsOf(authority, authority.grants.get(own.device as Did) ?? own))
+  return cutoffUnder(authority, grant, ancestorsOf(authority, authority.grants.get(own.device as Did) ?? own))
+}
+
+/** The cutoff that a replaced root key, or a revocation by one of `ancestors`, gives a grant. */
+function cutoffUnder(authority: Authority, grant: Grant, ancestors: readonly Did[]): Cutoff | undefined {
+  const roots = rootsOf(authority)
+  const index = roots.findIndex(({ did }) => did === grant.issuer)
+  for (let at = index; at >= 0 && at < roots.length - 1; at++)
+    if (!successionTo(authority, at)?.devices.includes(grant.device)) return ALL_VOID
+  const above = new Set(ancestors)
   return (authority.revocations.get(grant.device as Did) ?? [])
     .filter(({ by }) => above.has(by.device) && isEventValid(authority, by))
     .map(({ cut }) => cut)
     .reduce<Cutoff | undefined>((lowest, cut) => (lowest && compareCuts(lowest, cut) <= 0 ? lowest : cut), undefined)
+}
+
+/**
+ * Whether the log has nothing against a verified chain of grants, which it need not hold yet. A revoked device and a replaced
+ * root key can still sign grants, so every link counts. `proven` has the root keys that came with the chain.
+ */
+export function allowsChain(authority: Authority, chain: readonly Grant[], proven: Authority): boolean {
+  const known = rootsOf(authority)
+  if (rootsOf(proven).some(({ did }, at) => did !== (known[at]?.did ?? did))) return false
+  return chain.every((grant, at) => {
+    if (authority.grants.has(grant.device as Did)) return cutoffOf(authority, grant.device as Did) === undefined
+    const ancestors = [...known.map(({ did }) => did), ...chain.slice(at).map(({ issuer }) => issuer as Did)]
+    return cutoffUnder(authority, grant, ancestors) === undefined
+  })
 }
 
 /** The ancestors of a grant's device: its issuers, transitively, and every root. */

@@ -54,9 +54,6 @@ export const Routes = () => (
     <Route path="/people" component={People} />
     <Route path="/circles" component={Circles} />
     <Route path="/profile" component={People} />
-    <Route path="/network">
-      <Redirect to="/settings/network" replace />
-    </Route>
     <Route path="/post/:id">{({ id }) => <lazyThread.Part key={id} id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/messages/:chat/:id">
       {({ chat, id }) => <Chats id={chat} page={<MessageReader key={id} chat={chat} id={id} meanwhile={<Loading />} />} />}

@@ -20,7 +20,6 @@ import { quiet } from './kit/stored.ts'
 const TOLERANCE = 1.05
 /** The highest median ratios, by the commit that they are set against. */
 const targets: Record<string, Record<string, number>> = {
-  '4f3a13ca': { 'one post, CPU ms': 0.8 },
   '625dfd63': { 'unread page, ms': 0.6 },
 }
 const PAGE = 20

@@ -11,7 +11,7 @@ export const damageLines = ({ items, total }: DamageList): string[] => [
   ...(total > MAX_LINES ? [`  and ${number(total - MAX_LINES)} more`] : []),
 ]
 
-/** Undefined if nothing is damaged, or the node cannot say, as one of an earlier release. */
+/** Undefined if nothing is damaged, or the node cannot say. */
 export async function knownDamage(node: NodeClient, signal: AbortSignal): Promise<DamageList | undefined> {
   const list = await node.call('damage.list', {}, signal).catch(ignoreErrors())
   return list?.total ? list : undefined

@@ -5,7 +5,6 @@ import type { NodeClient } from '../client/client.ts'
 import type { Context } from './context.ts'
 import { oneLine, pluralize } from './format.ts'
 import type { Options } from './options.ts'
-import { listProblems } from './problems.ts'
 import { agrees } from './questions.ts'
 
 export const mergeOption = {
@@ -26,7 +25,7 @@ export async function agreesToMerge(context: Context, isGiven: boolean): Promise
 
 /** Waits for the import that the node has queued. Error: `conflict` if the merge failed. */
 export async function waitForMerge({ terminal, signal }: Context, node: NodeClient, since: number): Promise<void> {
-  const failure = (await listProblems(node, signal)).find(({ kind }) => kind === 'merge-failed')
+  const failure = (await node.call('problems.list', {}, signal)).items.find(({ kind }) => kind === 'merge-failed')
   if (failure) throw new VivimError('conflict', `${failure.text} ${failure.action}`)
   const { items } = await node.call('imports.list', { limit: 20 }, signal)
   const id = items.find(({ name, started }) => name === MERGE_IMPORT && started >= since)?.id

@@ -29,6 +29,7 @@ export type ComputersContext = ContextWith<
 export interface ComputersDeps {
   delivery: Pick<
     TransportHost,
+    | 'allowsOwnCard'
     | 'awaitedNodes'
     | 'becomeHome'
     | 'card'

@@ -3,9 +3,8 @@
  * computer's grant is among its changes, which it cannot send without a period key. So its contact card proves the grant instead.
  */
 import { attempt } from '../../contract/attempt.ts'
-import { ignoreErrors } from '../../contract/errors.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { parseCard, revokes, verifyCard } from '../delivery/index.ts'
+import { verifyCard } from '../delivery/index.ts'
 import type { ComputersContext, ComputersDeps } from './deps.ts'
 import { type Fragment, NOTHING, packUpdate, type Update } from './update.ts'
 
@@ -17,13 +16,7 @@ export function createUnknownComputerReply(
   return async ({ account, from }, { card: bytes, summary }) => {
     const card = bytes && attempt(() => verifyCard(bytes, clock.now()))
     const key = card?.account === account && card.device === from && card.grants[0]?.encryption
-    if (!key) return
-    // A revoked computer can still sign a grant for a new key, so every device in the chain is checked.
-    const chain = card.grants.map(({ device }) => device)
-    if ((await delivery.revokedNodes(account)).some(({ device }) => chain.includes(device))) return
-    // So can a root key that has been replaced. A computer that has no card has lost its own access.
-    const own = await delivery.card(account).catch(ignoreErrors('forbidden'))
-    if (!own || revokes(parseCard(own.bytes), card) || !mayReply(account, from)) return
+    if (!key || !(await delivery.allowsOwnCard(account, card)) || !mayReply(account, from)) return
     const { device, deviceKey } = accountOf(account)
     const header = { account, from: device, to: from, number: clock.now(), periods: await delivery.periodKeys.own(account) }
     for (const fragment of await packUpdate({ time: clock.now(), base: NOTHING, end: NOTHING }, header, deviceKey))

@@ -4,13 +4,14 @@ import { eventProof, grantChain, listDevices, rootsProof } from '../../account/d
 import type { ContextWith } from '../../base/feature.ts'
 import { revocationSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import { isEventValid } from '../../log/authority.ts'
+import { type Authority, isEventValid } from '../../log/authority.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import { type CardFields, cardLimits } from './wire/card.ts'
 import { sha256, toText } from './wire/encoding.ts'
 
 interface Credentials {
   readonly version: string
+  readonly authority: Authority
   readonly devices: ReturnType<typeof listDevices>['devices']
   /** A hash of the events that ended a device's access. A device cannot predict the one that its own revocation gives. */
   readonly epoch: string
@@ -60,7 +61,7 @@ export function createCredentials(
           }
         : undefined
     const epoch = toText(sha256(Buffer.concat(endings.map((event) => event.id).sort(Buffer.compare))))
-    const credentials = { version, devices, epoch, chain }
+    const credentials = { version, authority, devices, epoch, chain }
     cache.set(did, credentials)
     return credentials
   }

@@ -6,6 +6,7 @@ import { defineCollection } from '../../base/records/index.ts'
 import { count, did } from '../../contract/api/fields.ts'
 import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
+import { allowsChain } from '../../log/authority.ts'
 import { devicesWithMail } from '../../log/beyond-cut.ts'
 import type { OwnComputers } from './computer-types.ts'
 import { createCredentials } from './credentials.ts'
@@ -66,6 +67,10 @@ export function createOwnComputers(context: ContextWith<'accounts' | 'clock' | '
 
   return {
     awaitedNodes,
+    async allowsOwnCard(account, card) {
+      const { authority, chain } = await credentialsOf(account)
+      return chain !== undefined && allowsChain(authority, card.grants, card.authority)
+    },
     expectsOwnMail: async (account) => (await current(account)).length > 0 || (await awaitedNodes(account)).length > 0,
     otherNodes: async (account) => (await current(account)).map(({ node }) => node),
     otherComputers: async (account) =>

@@ -9,7 +9,6 @@ import { syncServiceOf } from '../../../contract/synced-folders.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { bytes, oneLine } from '../format.ts'
-import { listProblems } from '../problems.ts'
 import { saveSheet } from '../recovery-sheet.ts'
 import { workingFolder } from '../working-folder.ts'
 
@@ -93,7 +92,9 @@ async function offerSheet(context: Context, node: NodeClient): Promise<void> {
 export async function protectLibrary(context: Context, node: NodeClient, asks: boolean): Promise<string[]> {
   const { terminal, signal } = context
   const missing = async () =>
-    (await listProblems(node, signal, { all: true })).filter(({ kind }) => kind === 'no-backup' || kind === 'phrase-unconfirmed')
+    (await node.call('problems.list', { all: true }, signal)).items.filter(
+      ({ kind }) => kind === 'no-backup' || kind === 'phrase-unconfirmed',
+    )
   const before = await missing()
   if (before.length > 0 && !terminal.json) terminal.say(WHY)
   for (const { kind } of asks ? before : []) await (kind === 'no-backup' ? offerBackups : offerSheet)(context, node)

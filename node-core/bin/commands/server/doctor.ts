@@ -14,7 +14,6 @@ import type { Context } from '../../cli/context.ts'
 import { damageLines, knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
 import { phraseOption } from '../../cli/phrases.ts'
-import { listProblems } from '../../cli/problems.ts'
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validateArgument, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -125,7 +124,11 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
     ...(await describeUpgradeCopies(config.dataDirectory)).map((what) => ({ ok: true, what })),
     ...(await groupWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
     ...(node.remote ? await checkDeltaChat(node, signal) : []),
-    ...(await listProblems(node, signal)).map(({ text, action }) => ({ ok: false, what: oneLine(text), remedy: action })),
+    ...(await node.call('problems.list', {}, signal)).items.map(({ text, action }) => ({
+      ok: false,
+      what: oneLine(text),
+      remedy: action,
+    })),
   ]
   // The agents' commands need the store.
   await node[Symbol.asyncDispose]()
@@ -147,8 +150,7 @@ function printFindings(terminal: Context['terminal'], findings: readonly Finding
 }
 
 async function checkWorkers(node: NodeClient, signal: AbortSignal): Promise<Finding[]> {
-  // A running node of an earlier release lacks the method.
-  const { items = [] } = (await node.call('doctor.workers', {}, signal).catch(ignoreErrors('not-found'))) ?? {}
+  const { items } = await node.call('doctor.workers', {}, signal)
   return items.map(({ address, bytes: size, accounts, shards }) => {
     const share = `${pluralize(accounts, 'account')} in ${pluralize(shards, 'shard')}`
     return size === null

@@ -3,7 +3,6 @@
 import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
-import { listProblems } from '../../cli/problems.ts'
 import { describeReaders, listReaders } from '../../cli/readers.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { backgroundNames, describeFailures, readNodeState } from './node-state.ts'
@@ -23,7 +22,7 @@ export const statusCommand = command({
     const status = await node.call('status.get', {}, signal)
     const storage = await node.call('storage.get', {}, signal)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
-    const problems = await listProblems(node, signal)
+    const { items: problems } = await node.call('problems.list', {}, signal)
     if (terminal.json) {
       terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies, problems })
       return 0

@@ -64,15 +64,12 @@ const importList = command({
     const found = await stat(file).catch(() => undefined)
     if (!found?.isFile()) throw new VivimError('not-found', `No file: ${file}`)
     if (found.size > 1_000_000) throw new VivimError('too-large', 'Split the list into files of at most 1 MB.')
-    const saved = await readFile(file)
-    // Spreadsheets save “Unicode text” as UTF-16.
-    const encoding = saved[0] === 0xff || saved[1] === 0 ? 'utf-16le' : saved[0] === 0xfe ? 'utf-16be' : 'utf-8'
+    const { decodeSource } = await import('../../../library/imports/reading/encoding.ts')
+    const { memoryFile } = await import('../../../library/imports/reading/export-file.ts')
+    const { files } = await decodeSource({ name: file, files: [memoryFile(file, await readFile(file))] }, signal)
+    const csv = new TextDecoder().decode(await files[0]?.bytes(Infinity, signal))
     await using node = await connect()
-    const result = await node.call(
-      'domains.import',
-      { csv: new TextDecoder(encoding).decode(saved), rule: values.allow ? 'allow' : 'block' },
-      signal,
-    )
+    const result = await node.call('domains.import', { csv, rule: values.allow ? 'allow' : 'block' }, signal)
     if (terminal.json) terminal.printJson(result)
     else terminal.print(`Imported ${pluralize(result.imported, 'domain')}, skipped ${number(result.skipped)}.`)
     return 0
