@@ -1,6 +1,8 @@
 /** Where `npm start` installs the app, and where the system looks for its entries. The start script uses this file too. */
+
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
+import { snapOf } from '../../node-core/config/snap.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -24,11 +26,13 @@ export const INSTALLING = '.vivim-installing-'
 export function userFolders(variables: Variables, platform: NodeJS.Platform) {
   const given = (name: string): string | undefined => (isAbsolute(variables[name] ?? '') ? variables[name] : undefined)
   const home = given(platform === 'win32' ? 'USERPROFILE' : 'HOME') ?? homedir()
-  const config = given('XDG_CONFIG_HOME') ?? join(home, '.config')
+  // The desktop reads no entries from a snap's folders.
+  const outsideSnap = (name: string): string | undefined => (snapOf(given(name) ?? '') ? undefined : given(name))
+  const config = outsideSnap('XDG_CONFIG_HOME') ?? join(home, '.config')
   return {
     home,
     config,
-    launchers: join(given('XDG_DATA_HOME') ?? join(home, '.local/share'), 'applications'),
+    launchers: join(outsideSnap('XDG_DATA_HOME') ?? join(home, '.local/share'), 'applications'),
     loginEntry: join(config, 'autostart/vivim.desktop'),
     launchAgent: join(home, 'Library/LaunchAgents/app.vivim.node.login.plist'),
     programs: join(given('LOCALAPPDATA') ?? join(home, 'AppData/Local'), 'Programs'),

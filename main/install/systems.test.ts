@@ -1,4 +1,5 @@
 /** The app's calls to Windows and macOS. Electron is replaced by a record of the calls, so this shows only that they follow its manual. */
+
 import { EventEmitter } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -7,6 +8,7 @@ import { testFolder } from '../../tests/kit/cleanup.ts'
 import { appLogin } from '../lifetime/app-login.ts'
 import { createNotification, onNotificationResult } from '../notifications/native.ts'
 import { changeInstalledOptions, withInstalledOptions } from '../options.ts'
+import { userFolders } from './place.ts'
 import { addWindowsEntries, removeWindowsEntries } from './windows-entries.ts'
 
 const system = vi.hoisted(() => ({
@@ -108,4 +110,10 @@ it.each([
   const resolved = (options: string[]) => options.map((one) => one.replace(/\/.*/, (path) => resolve(path)))
   const installed = ['--data=/a', '--port=1', '--passphrase-file=/key']
   expect(changeInstalledOptions(given, installed, resolve('/'))).toEqual(resolved(kept))
+})
+
+it('puts the launcher and the login entry into the user’s folders, also from a snap’s terminal', () => {
+  const snap = '/home/ada/snap/code/182'
+  const variables = { HOME: '/home/ada', XDG_DATA_HOME: `${snap}/.local/share`, XDG_CONFIG_HOME: `${snap}/.config` }
+  expect(userFolders(variables, 'linux')).toEqual(userFolders({ HOME: '/home/ada' }, 'linux'))
 })

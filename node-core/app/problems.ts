@@ -1,7 +1,9 @@
 /** Serves the list of problems, and adds those that follow from the state of several features. */
+
 import { realpath } from 'node:fs/promises'
 import type { ApiCall } from '../assistants/host.ts'
 import type { ContextWith, Feature } from '../base/feature.ts'
+import { snapOf } from '../config/snap.ts'
 import { sampleName } from '../contract/api/library/imports.ts'
 import type { problems as methods } from '../contract/api/problems.ts'
 import { DAY } from '../contract/durations.ts'
@@ -83,6 +85,10 @@ export function createProblemList(
   problems.derive(async () => {
     const subject = syncServiceOf(await realpath(config.dataDirectory))
     return subject ? [{ kind: 'data-folder-synced', subject }] : []
+  })
+  problems.derive(async () => {
+    const subject = snapOf(await realpath(config.dataDirectory))
+    return subject ? [{ kind: 'data-folder-in-snap', subject }] : []
   })
   return {
     handlers: {

@@ -1,7 +1,9 @@
 /** Where agent programs keep their files, and how they can start the `vivim` command. */
+
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { APP_PLACE } from '../contract/desktop/cli.ts'
+import { withoutSnapFolders } from './snap.ts'
 
 export type AgentFolders = ReturnType<typeof agentFolders>
 
@@ -9,7 +11,7 @@ export type AgentFolders = ReturnType<typeof agentFolders>
 export function agentFolders(env: Readonly<Record<string, string | undefined>>, platform: NodeJS.Platform) {
   const given = (name: string): string | undefined => (isAbsolute(env[name] ?? '') ? env[name] : undefined)
   const home = given(platform === 'win32' ? 'USERPROFILE' : 'HOME') ?? homedir()
-  const config = given('XDG_CONFIG_HOME') ?? join(home, '.config')
+  const config = (withoutSnapFolders(env)['XDG_CONFIG_HOME'] && given('XDG_CONFIG_HOME')) || join(home, '.config')
   const roaming = given('APPDATA') ?? join(home, 'AppData', 'Roaming')
   const local = given('LOCALAPPDATA') ?? join(home, 'AppData', 'Local')
   const apps = platform === 'darwin' ? join(home, 'Library', 'Application Support') : platform === 'win32' ? roaming : config

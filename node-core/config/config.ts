@@ -17,6 +17,7 @@ import { type AgentFolders, agentFolders, cliCommand, cliProblem } from './agent
 import { dataDirectoryOf, type Environment, settingsFile, shortDirectoryOf } from './folders.ts'
 import { homeServerDefaults } from './home-server.ts'
 import { type ImportLocations, importLocations } from './import-locations.ts'
+import { withoutSnapFolders } from './snap.ts'
 
 export { dataDirectoryOf, type Environment, settingsFile }
 
@@ -419,7 +420,7 @@ export function readSettings(dataDirectory: string): Record<string, unknown> {
 function configDirectory(env: Environment, platform: NodeJS.Platform): string {
   if (platform === 'darwin') return join(homedir(), 'Library', 'Preferences', 'vivim')
   if (platform === 'win32') return join(env.LOCALAPPDATA ?? join(homedir(), 'AppData', 'Local'), 'vivim')
-  return join(env.XDG_CONFIG_HOME ?? join(homedir(), '.config'), 'vivim')
+  return join(withoutSnapFolders(env).XDG_CONFIG_HOME ?? join(homedir(), '.config'), 'vivim')
 }
 const dropUndefined = (all: Record<string, unknown>): Record<string, unknown> =>
   Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined))

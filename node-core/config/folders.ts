@@ -1,6 +1,8 @@
 /** The node's own folders. Thin clients load this without the rest of the configuration. */
+
 import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
+import { withoutSnapFolders } from './snap.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -18,5 +20,5 @@ export const settingsFile = (dataDirectory: string): string => join(dataDirector
 function defaultData(env: Environment, platform: NodeJS.Platform): string {
   if (platform === 'darwin') return join(homedir(), 'Library', 'Application Support', 'vivim')
   if (platform === 'win32') return join(env.APPDATA ?? join(homedir(), 'AppData', 'Roaming'), 'vivim')
-  return join(env.XDG_DATA_HOME ?? join(homedir(), '.local', 'share'), 'vivim')
+  return join(withoutSnapFolders(env).XDG_DATA_HOME ?? join(homedir(), '.local', 'share'), 'vivim')
 }

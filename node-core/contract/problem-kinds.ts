@@ -135,6 +135,12 @@ const kinds = {
     screen: '/import',
     tray: 'import',
   },
+  'data-folder-in-snap': {
+    text: 'The data folder belongs to the snap “{subject}”. Updating or removing that snap can delete your library.',
+    action: 'Stop VIVIM, and move the data folder out, as the guide’s page on installing describes.',
+    screen: '/settings/storage',
+    isOfNode: true,
+  },
   'data-folder-synced': {
     text: 'The data folder is inside {subject}. Syncing a database that is in use can damage it.',
     action: 'Stop VIVIM, and move the data folder out. Backups are safe to sync.',

@@ -1,6 +1,7 @@
 // @ts-check
 // Installs, opens and removes the app that `npm start` makes with the packaging of `npm run dist`.
 // Invariant: the installed folder holds one whole copy that has been seen to run.
+
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -11,6 +12,7 @@ import { basename, delimiter, dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { INSTALLING, installPlace, STEP_REFUSED } from '../../main/install/place.ts'
 import { rename } from '../../node-core/adapters/rename.ts'
+import { withoutSnapFolders } from '../../node-core/config/snap.ts'
 import { attempt } from '../../node-core/contract/attempt.ts'
 import { filesIn } from '../package/stage.mjs'
 import { installedApp } from './app-found.mjs'
@@ -32,7 +34,9 @@ export class Refusal extends Error {}
 /** Nothing of npm or the checkout may stay in an app that outlives both. `ELECTRON_RUN_AS_NODE` comes from editors' terminals. */
 const appEnvironment = () => ({
   ...Object.fromEntries(
-    Object.entries(environmentWithoutPath()).filter(([name]) => !/^(npm_.*|INIT_CWD|ELECTRON_RUN_AS_NODE)$/i.test(name)),
+    Object.entries(withoutSnapFolders(environmentWithoutPath())).filter(
+      ([name]) => !/^(npm_.*|INIT_CWD|ELECTRON_RUN_AS_NODE)$/i.test(name),
+    ),
   ),
   PATH: outerPath().join(delimiter),
 })

@@ -95,3 +95,8 @@ it('lists a data folder inside a synced folder', async () => {
   await using synced = await socialNode({ store: join(testFolder(), 'OneDrive - Contoso', 'vivim') })
   expect(await listed(synced)).toMatchObject([{ kind: 'data-folder-synced', subject: 'OneDrive' }])
 })
+
+it('lists a data folder that a snap’s update would delete', async () => {
+  await using inSnap = await socialNode({ store: join(testFolder(), 'snap/code/182/.local/share/vivim') })
+  expect(await listed(inSnap)).toMatchObject([{ kind: 'data-folder-in-snap', subject: 'code' }])
+})
