@@ -154,7 +154,7 @@ export function createApp(
   preferences.onLanguage(menus.refresh)
   const files = createFiles({ node, windows, words })
   reportWindows(windows, reports, now)
-  const loads = createLoadReports(windows)
+  const loads = createLoadReports({ windows, node, keys: keyring.state, later })
 
   const choices = createComputerSettings(kept('computer.json'))
   const pacing = createWorkPolicyController(node, choices, electronSystemMonitor(environment['DBUS_SYSTEM_BUS_ADDRESS']), later)

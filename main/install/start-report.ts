@@ -1,5 +1,5 @@
 /**
- * The file in which the app tells `npm start` whether its window has loaded. A pipe would not do: macOS starts the app itself, and
+ * The file in which the app tells `npm start` whether its window and node run. A pipe would not do: macOS starts the app itself, and
  * a running app may take over the launch. The start script uses this module too.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,12 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { attempt } from '../../node-core/contract/attempt.ts'
 
-const startReport = z.object({ failure: z.string().optional() })
+const startReport = z.object({
+  /** The app does not work here, so the browser is used instead. */
+  failure: z.string().optional(),
+  /** The app works, but the library is not open. The window offers what can be done. */
+  notOpen: z.string().optional(),
+})
 export type StartReport = z.output<typeof startReport>
 
 const NAME = 'vivim-start-report.json'

@@ -1,5 +1,6 @@
 // @ts-check
 // Decides whether `npm start` installs the app, refreshes it or leaves it alone, and says what happened.
+
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { devNull } from 'node:os'
@@ -7,6 +8,7 @@ import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { argumentsOf, changeInstalledOptions, optionsOf, parseLaunchRequest, relaunchArguments } from '../../main/options.ts'
 import { dataDirectoryOf } from '../../node-core/config/folders.ts'
+import { snapOf } from '../../node-core/config/snap.ts'
 import { attempt } from '../../node-core/contract/attempt.ts'
 import { compareVersions } from '../../node-core/contract/versions.ts'
 import { installedApp, separateApp } from './app-found.mjs'
@@ -132,6 +134,11 @@ export async function openInstalled(args, isAsked) {
   try {
     const options = libraryOptions(args)
     if (!(await prepare(options, isAsked))) return false
+    const { data = '' } = optionsOf(libraryArguments(args, true), callerFolder)
+    if (snapOf(data))
+      say(
+        `Your library is in ${data}, which snapd will delete. Move it, as “From a snap’s terminal” in docs/guide/installing.md describes.`,
+      )
     const request = parseLaunchRequest(args, callerFolder)
     /** @type {(log: string, more?: { reportTo: string }) => import('node:child_process').ChildProcess} */
     const launch = (log, more) => launchApp(relaunchArguments([...args, ...argumentsOf(options)], [{ ...request, ...more }]), log)
@@ -141,8 +148,8 @@ export async function openInstalled(args, isAsked) {
       return true
     }
     say('Opening VIVIM …')
-    await untilLoaded((reportTo, log) => launch(log, { reportTo }))
-    say('VIVIM is open. You can close this terminal.')
+    const notOpen = await untilLoaded((reportTo, log) => launch(log, { reportTo }))
+    say(notOpen ? `VIVIM has started, but your library is not open. ${notOpen}` : 'VIVIM is open. You can close this terminal.')
     return true
   } catch (error) {
     if (error instanceof NoWindow) throw error

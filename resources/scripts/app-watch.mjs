@@ -1,5 +1,5 @@
 // @ts-check
-// Starts the desktop app, and waits until its window says that it has loaded. Whatever else happens is a failed start.
+// Starts the desktop app, and waits until it says that its window and node run. Whatever else happens is a failed start.
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,7 +15,7 @@ const POLL_MS = 100
 /** @type {unknown[]} Exit codes and signals. The last code is Windows' for Ctrl-C. */
 const ENDED_BY_USER = ['SIGINT', 'SIGTERM', 'SIGHUP', 0, 0xc000013a]
 
-/** The app was started, and showed no working window. */
+/** The app was started, and its window or its node does not work. */
 export class NoWindow extends Error {}
 
 /** The first line of a log that names an error. Chromium logs harmless errors too, so a fatal one comes first. */
@@ -34,7 +34,8 @@ async function stop(app) {
 }
 
 /**
- * Resolves once the window has loaded, or the user has interrupted the app. Otherwise ends the process, and throws `NoWindow`.
+ * Resolves once the app runs, or the user has interrupted it. Otherwise ends the process, and throws `NoWindow`. The result is
+ * the reason why the library is not open, if it is not.
  * @param {(folder: string, log: string) => import('node:child_process').ChildProcess} launch starts the app with `--report-to=FOLDER`
  * @param {{ isInForeground?: boolean, timeoutMs?: number }} [options]
  */
@@ -60,4 +61,5 @@ export async function untilLoaded(launch, { isInForeground = false, timeoutMs = 
   const cause = causeIn(log)
   attempt(() => rmSync(folder, { recursive: true, force: true }))
   if (report.failure) throw new NoWindow([report.failure, cause].filter(Boolean).join('\n'))
+  return report.notOpen
 }

@@ -44,7 +44,8 @@ export function installProblem({ system = '/', isBlocked = namespacesBlocked, fo
   writeFileSync(file, profile)
   return [
     'The desktop app’s sandbox needs user namespaces, which this system allows only to programs with an AppArmor profile.',
-    'To install VIVIM, add its profile with this command, and run “npm start” again. The profile covers only VIVIM’s path.',
+    'To install VIVIM, stop it here with Ctrl-C, add its profile with this command, and run “npm start” again.',
+    'The profile covers only VIVIM’s path.',
     `  sudo apparmor_parser -r ${quoted(file)} && sudo install -m 644 ${quoted(file)} ${profilePath}`,
   ].join('\n')
 }

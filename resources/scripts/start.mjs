@@ -1,5 +1,5 @@
 // @ts-check
-// `npm start`: opens the installed app, or else the checkout's. If neither shows a window, it opens VIVIM in the browser.
+// `npm start`: opens the installed app, or else the checkout's. If neither starts, it opens VIVIM in the browser.
 
 import { spawn, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ export async function start(args) {
     return await serve(rest)
   } catch (error) {
     if (!(error instanceof NoWindow)) throw error
-    say(`The desktop app showed no window, so VIVIM opens in your browser. ${error.message}`)
+    say(`The desktop app could not start, so VIVIM opens in your browser. ${error.message}`)
     return await openInBrowser(libraryArguments(rest, !args.includes('--no-install')))
   }
 }
