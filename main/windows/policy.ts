@@ -89,6 +89,9 @@ const mediaTypes: Readonly<Record<string, string>> = {
   svg: 'image/svg+xml',
   png: 'image/png',
   woff2: 'font/woff2',
+  txt: 'text/plain; charset=utf-8',
+  json: 'application/json',
+  zip: 'application/zip',
   webmanifest: 'application/manifest+json',
 }
 /** Returns a UI file's media type, or undefined for an unsupported extension. */

@@ -46,7 +46,8 @@ export function ContinueOnSite({ prepared, prepare }: Props) {
     // Copying needs the focus, which the new tab takes.
     else if (!(await copyText(history.prompt))) return setOutcome('refused')
     setOutcome({ site, file })
-    if (site) window.open(site.url, '_blank', 'noopener,noreferrer')
+    // The app first asks where to save a file, and the browser would cover that dialog. The notice links to the site.
+    if (site && !(file && 'vivim' in window)) window.open(site.url, '_blank', 'noopener,noreferrer')
   }
   const isFile = prepared !== undefined && needsFile(prepared)
   return (
