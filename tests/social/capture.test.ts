@@ -248,6 +248,7 @@ describe('pasting text or a link to import it', () => {
 
   it('imports an answer that ChatGPT shares as a post', async () => {
     expect(await texts((await paste('https://chatgpt.com/s/t_share01')).id)).toEqual(expected('chatgpt', 6))
+    expect(await texts((await paste('https://chatgpt.com/s/dr_share01')).id)).toEqual(expected('chatgpt', 6))
   })
 
   it('imports a shared Codex task, with its remarks and changes as steps', async () => {

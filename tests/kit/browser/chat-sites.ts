@@ -141,8 +141,9 @@ function publicReply({ host, pathname }: URL, count: number): unknown {
   const messages = Object.values(siteReplies.chatgpt(count).mapping)
     .slice(0, count)
     .map(({ message }) => message)
-  if (pathname === '/s/t_share01') {
-    const post = { text: 'chatgpt title', attachments: [{ kind: 'message_slice', messages }] }
+  const kind = { '/s/t_share01': 'message_slice', '/s/dr_share01': 'deep_research' }[pathname]
+  if (kind) {
+    const post = { text: 'chatgpt title', attachments: [{ kind, messages }] }
     return chatgptSharePage(undefined, { postWithProfile: { post } })
   }
   if (pathname === '/backend-api/wham/shared_threads/cx_share01') {

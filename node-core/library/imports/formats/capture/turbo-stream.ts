@@ -39,11 +39,12 @@ function expand(table: readonly unknown[]): unknown {
   return attempt(() => at(0, 0))
 }
 
-/** A single answer that was shared as `/s/t_…` is a post, with the messages as its attachment. */
+/** A single answer (`/s/t_…`) or a research report (`/s/dr_…`) is a post, with the messages in its attachments. */
 function postIn(route: unknown): object | undefined {
   const post = valueAt(route, 'postWithProfile', 'post')
-  const slices = listAt(post, 'attachments').filter((one) => textAt(one, 'kind') === 'message_slice')
-  const messages = slices.flatMap((one) => listAt(one, 'messages')).map((one, at) => ({ id: `message-${at}`, ...Object(one) }))
+  const messages = listAt(post, 'attachments')
+    .flatMap((one) => listAt(one, 'messages'))
+    .map((one, at) => ({ id: `message-${at}`, ...Object(one) }))
   return messages.length > 0 ? { conversation_id: textAt(post, 'id'), title: textAt(post, 'text'), messages } : undefined
 }
 
