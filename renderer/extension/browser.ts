@@ -18,7 +18,6 @@ interface Browser {
     onInstalled: Listeners<(details: { reason: string }) => void>
     onMessage: Listeners<(message: Message, sender: { url?: string; tab?: Tab }, reply: (answer: unknown) => void) => boolean>
     sendMessage<Answer>(message: Message): Promise<Answer>
-    getManifest(): unknown
     reload(): void
     getURL(path: string): string
     openOptionsPage(): Promise<void>

@@ -5,8 +5,13 @@ import { chatUrls, type Mode, SITE_SECRET, siteResponse } from '../../tests/kit/
 const NODE = 'http://127.0.0.1:1'
 const stored: Record<string, unknown> = {}
 const reload = vi.fn()
+vi.stubGlobal('EXTENSION_VERSION', '0.9.0')
 vi.stubGlobal('chrome', {
-  runtime: { reload, getManifest: () => ({ version: '0.9.0' }), getURL: (path: string) => `chrome-extension://id/${path}` },
+  runtime: {
+    reload,
+    getManifest: () => ({ version: world.folderVersion }),
+    getURL: (path: string) => `chrome-extension://id/${path}`,
+  },
   storage: { local: { get: async () => stored, set: async (values: object) => Object.assign(stored, values) } },
   scripting: {
     executeScript: async ({ func, args = [] }: { func?: (...given: unknown[]) => unknown; args?: unknown[] }) => [

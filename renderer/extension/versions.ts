@@ -7,8 +7,10 @@ import { type Connection, callNode } from './node.ts'
 /** Leaves time to answer the popup or the tab, and to read the answer. */
 const RELOAD_DELAY_MS = 2000
 
+/** Set by the build. After a restart, `getManifest()` gives the folder's version, even to a script that the browser has kept. */
+declare const EXTENSION_VERSION: string
+
 const versionOf = (manifest: unknown): string => textAt(manifest, 'version_name') ?? textAt(manifest, 'version') ?? ''
-const runningVersion = (): string => versionOf(browser.runtime.getManifest())
 
 export type Mismatch = 'extension-older' | 'node-older'
 
@@ -17,7 +19,7 @@ export type Mismatch = 'extension-older' | 'node-older'
  * node's is unknown.
  */
 export async function exchangeVersions(connection: Connection): Promise<Mismatch | undefined> {
-  const own = runningVersion()
+  const own = EXTENSION_VERSION
   const response = await callNode(connection, '/version', JSON.stringify({ version: own }))
   // A node before 0.9.0 lacks the route.
   if (response?.status === 404) return 'node-older'
@@ -33,7 +35,7 @@ export async function reloadIfReplaced(): Promise<boolean> {
   const stored = await fetch(browser.runtime.getURL('manifest.json'), { cache: 'no-store' })
     .then(async (response) => versionOf(await response.json()))
     .catch(() => '')
-  if (!stored || stored === runningVersion()) return false
+  if (!stored || stored === EXTENSION_VERSION) return false
   setTimeout(() => browser.runtime.reload(), RELOAD_DELAY_MS)
   return true
 }

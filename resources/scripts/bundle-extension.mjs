@@ -23,6 +23,10 @@ export function manifestVersion(version) {
  */
 export async function bundleExtension(root, folder, browser) {
   const read = (/** @type {string} */ path) => readFileSync(join(root, path))
+  const { version } = JSON.parse(read('package.json').toString())
+  const versions = manifestVersion(version)
+  // When Chromium starts, it keeps its stored copy of a background script unless the script's name has changed.
+  const background = `background-${version}.js`
   const zip = new ZipFile()
   // A fixed local time makes the file the same in every build.
   const add = (/** @type {string} */ name, /** @type {Buffer | string} */ content) =>
@@ -33,6 +37,7 @@ export async function bundleExtension(root, folder, browser) {
       configFile: false,
       logLevel: 'warn',
       publicDir: false,
+      define: { EXTENSION_VERSION: JSON.stringify(browser === 'firefox' ? versions.version : version) },
       // Not minified, so that users can read what they install.
       build: {
         write: false,
@@ -42,12 +47,15 @@ export async function bundleExtension(root, folder, browser) {
       },
     })
     if (!('output' in built)) throw new Error(`The extension's ${name} was not built.`)
-    add(`${name}.js`, built.output[0].code)
+    add(name === 'background' ? background : `${name}.js`, built.output[0].code)
   }
   for (const name of ['options.html', 'popup.html', 'style.css']) add(name, read(`renderer/extension/${name}`))
   for (const size of [32, 128]) add(`icon-${size}.png`, read(`resources/package/icons/${size}x${size}.png`))
-  const { version } = JSON.parse(read('package.json').toString())
-  const manifest = { ...JSON.parse(read('renderer/extension/manifest.json').toString()), ...manifestVersion(version) }
+  const manifest = {
+    ...JSON.parse(read('renderer/extension/manifest.json').toString()),
+    background: { service_worker: background, scripts: [background] },
+    ...versions,
+  }
   const foreign = {
     chromium: ['scripts', 'browser_specific_settings'],
     firefox: ['service_worker', 'minimum_chrome_version', 'version_name'],

@@ -171,8 +171,11 @@ it('restarts once its folder holds a new version, and continues saving an open t
   await settings.evaluate('chrome.developerPrivate.updateProfileConfiguration({ inDeveloperMode: true })')
   await settings.close()
 
-  const manifest = join(ada.machine.folder, 'extension/manifest.json')
-  await writeFile(manifest, JSON.stringify({ ...JSON.parse(await readFile(manifest, 'utf8')), version: '99.0.0' }))
+  const unpacked = join(ada.machine.folder, 'extension')
+  const manifest = JSON.parse(await readFile(join(unpacked, 'manifest.json'), 'utf8'))
+  const script = join(unpacked, manifest.background.service_worker)
+  await writeFile(script, (await readFile(script, 'utf8')).replaceAll(`"${manifest.version}"`, '"99.0.0"'))
+  await writeFile(join(unpacked, 'manifest.json'), JSON.stringify({ ...manifest, version: '99.0.0' }))
   sites.state.count = 8
   await page.evaluate(`document.querySelector('main').insertAdjacentHTML('beforeend', '<p>More</p>')`)
   await expect.poll(async () => (await ada.call('search.find', { q: '"claude message 7"' })).items, longPoll).toHaveLength(1)

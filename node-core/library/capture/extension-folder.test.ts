@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ZipFile } from 'yazl'
@@ -9,8 +9,12 @@ import { createExtensionFolder } from './extension-folder.ts'
 async function installed(home: string, version: string) {
   const page = testFolder()
   const zip = new ZipFile()
-  zip.addBuffer(Buffer.from(JSON.stringify({ name: 'VIVIM', version })), 'manifest.json')
+  zip.addBuffer(
+    Buffer.from(JSON.stringify({ name: 'VIVIM', version, background: { service_worker: `${version}.js` } })),
+    'manifest.json',
+  )
   zip.addBuffer(Buffer.from(version), 'script.js')
+  zip.addBuffer(Buffer.from(version), `${version}.js`)
   zip.end()
   await writeFile(join(page, 'vivim-extension.zip'), zip.outputStream)
   return { page, ...createExtensionFolder({ home, page, version }) }
@@ -24,6 +28,8 @@ async function filesIn(home: string) {
 const extension = (version: string) => ({
   'VIVIM extension': null,
   'VIVIM extension/script.js': version,
+  [`VIVIM extension/${version}.js`]: version,
+  'VIVIM extension/vivim-extension.zip': expect.stringContaining(`${version}.js`),
   'VIVIM extension/manifest.json': expect.stringContaining(version),
 })
 
@@ -48,10 +54,23 @@ it('keeps the extension of a newer VIVIM on the same computer', async () => {
   expect(await filesIn(home)).toEqual(extension('0.10.0'))
 })
 
-it('finishes a replacement that stopped between its two renames', async () => {
+it('keeps the very folder in an update, because a Flatpak’s access is tied to it', async () => {
   const home = testFolder()
-  await rename(await (await installed(home, '0.9.0')).write(), join(home, '.VIVIM extension.old'))
+  const folder = await (await installed(home, '0.9.0')).write()
+  const { ino } = await stat(folder)
   await (await installed(home, '0.10.0')).update()
+  expect((await stat(folder)).ino).toBe(ino)
+})
+
+it('finishes a replacement that stopped halfway', async () => {
+  const home = testFolder()
+  const obstacle = join(await (await installed(home, '0.9.0')).write(), 'script.js')
+  await rm(obstacle)
+  await mkdir(obstacle)
+  const newer = await installed(home, '0.10.0')
+  await expect(newer.update()).rejects.toThrow()
+  await rm(obstacle, { recursive: true })
+  await newer.update()
   expect(await filesIn(home)).toEqual(extension('0.10.0'))
 })
 
@@ -88,14 +107,4 @@ it.each(['0.9.0', '0.10.0'])('keeps the user’s own files in the folder when it
   await (await installed(home, version)).write()
   const own = { 'VIVIM extension/notes': null, 'VIVIM extension/notes/steps.txt': 'mine' }
   expect(await filesIn(home)).toEqual({ ...extension(version), ...own })
-})
-
-it('brings back the user’s own files after a replacement that stopped before it had moved them', async () => {
-  const home = testFolder()
-  const current = await installed(home, '0.10.0')
-  await current.write()
-  await mkdir(join(home, '.VIVIM extension.old'))
-  await writeFile(join(home, '.VIVIM extension.old', 'notes.txt'), 'mine')
-  await current.update()
-  expect(await filesIn(home)).toEqual({ ...extension('0.10.0'), 'VIVIM extension/notes.txt': 'mine' })
 })

@@ -1,9 +1,10 @@
 /**
  * Keeps the browser extension unpacked in a fixed folder. A browser derives an unpacked extension's identity from its path, so the
- * pairing survives an update. Invariants: the extension's files change all at once, and no file of another name is deleted.
+ * pairing survives an update. A browser in a Flatpak may read only that very folder, and not a new one of the same name.
+ * Invariants: the manifest is replaced last, and no file is deleted that the extension did not bring.
  */
 import { lstat, readdir, readFile, rm, rmdir } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { diskError, makeFolder, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { parseOrUndefined, textAt } from '../../contract/capture.ts'
@@ -24,14 +25,20 @@ export interface ExtensionFolder {
   update(): Promise<void>
 }
 
-/**
- * The extension's version, or undefined if the folder holds something else. A symbolic link does not count, because its target
- * belongs to the user.
- */
-async function versionIn(folder: string): Promise<string | undefined> {
+const MANIFEST = 'manifest.json'
+/** Firefox in a Snap or a Flatpak can read only the file that the user picks, so the folder has the ZIP file too. */
+const ZIP = 'vivim-extension.zip'
+
+/** Undefined if the folder holds something else. A symbolic link does not count, because its target belongs to the user. */
+async function manifestIn(folder: string): Promise<unknown> {
   if (!(await lstat(folder).catch(() => undefined))?.isDirectory()) return undefined
-  const manifest = parseOrUndefined(await readFile(join(folder, 'manifest.json'), 'utf8').catch(() => ''))
-  return textAt(manifest, 'name') === 'VIVIM' ? (textAt(manifest, 'version_name') ?? textAt(manifest, 'version')) : undefined
+  const manifest = parseOrUndefined(await readFile(join(folder, MANIFEST), 'utf8').catch(() => ''))
+  return textAt(manifest, 'name') === 'VIVIM' ? manifest : undefined
+}
+
+async function versionIn(folder: string): Promise<string | undefined> {
+  const manifest = await manifestIn(folder)
+  return textAt(manifest, 'version_name') ?? textAt(manifest, 'version')
 }
 
 async function unpack(zipFile: Buffer, folder: string): Promise<void> {
@@ -40,26 +47,29 @@ async function unpack(zipFile: Buffer, folder: string): Promise<void> {
   await makeFolder(folder)
   for await (const entry of zip.eachEntry())
     await writeFlushed(join(folder, basename(entry.fileName)), await zip.openReadStreamPromise(entry), 'wx')
+  await writeFlushed(join(folder, ZIP), [zipFile], 'wx')
 }
 
 export function createExtensionFolder({ home, page, version }: ExtensionPlace): ExtensionFolder {
   // Browsers in a Snap or a Flatpak cannot read hidden folders, and file choosers do not show them.
   const folder = join(home, 'VIVIM extension')
-  const [next, previous] = [join(home, '.VIVIM extension.new'), join(home, '.VIVIM extension.old')]
+  const next = join(home, '.VIVIM extension.new')
   const exclusive = createLocks()
-  const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true })
 
-  /** Moves what the user had put into the previous folder to the current one, and then deletes the previous one. */
-  async function removePrevious(): Promise<void> {
-    if (!(await lstat(previous).catch(() => undefined))) return
-    const current = await readdir(folder)
-    for (const name of await readdir(previous))
-      if (!current.includes(name)) await rename(join(previous, name), join(folder, name))
-    await remove(previous)
+  /** If the node stops meanwhile, the manifest still has the old version, so `update` starts again. */
+  async function replaceFiles(): Promise<void> {
+    const names = await readdir(next)
+    const earlierScript = basename(textAt(await manifestIn(folder), 'background', 'service_worker') ?? MANIFEST)
+    for (const name of names) if (name !== MANIFEST) await rename(join(next, name), join(folder, name))
+    await syncFolder(folder)
+    await rename(join(next, MANIFEST), join(folder, MANIFEST))
+    await syncFolder(folder)
+    // Each version's background script has a name of its own.
+    if (!names.includes(earlierScript)) await rm(join(folder, earlierScript), { force: true })
   }
 
   async function replace(): Promise<void> {
-    const zipFile = page && (await readFile(join(page, 'vivim-extension.zip')).catch(() => undefined))
+    const zipFile = page && (await readFile(join(page, ZIP)).catch(() => undefined))
     if (!zipFile) throw new VivimError('not-found', 'This copy of VIVIM was built without the browser extension.')
     const isInstalled = (await versionIn(folder)) !== undefined
     // This removes only an empty folder.
@@ -67,16 +77,10 @@ export function createExtensionFolder({ home, page, version }: ExtensionPlace): 
     if (!isInstalled && (await lstat(folder).catch(() => undefined)))
       throw new VivimError('already-there', `${folder} holds other files. Move them, and try again.`)
     try {
-      await remove(next)
+      await rm(next, { recursive: true, force: true })
       await unpack(zipFile, next)
-      // A rename cannot replace a folder, so this takes two. If the node stops between them, `update` finds the previous folder.
-      if (isInstalled) {
-        await removePrevious()
-        await rename(folder, previous)
-      }
-      await rename(next, folder)
-      await syncFolder(dirname(folder))
-      await removePrevious()
+      await (isInstalled ? replaceFiles().then(() => rmdir(next)) : rename(next, folder))
+      await syncFolder(home)
     } catch (error) {
       throw diskError(error)
     }
@@ -92,8 +96,7 @@ export function createExtensionFolder({ home, page, version }: ExtensionPlace): 
     update: () =>
       exclusive(folder, async () => {
         const installed = await versionIn(folder)
-        if (page && (installed ? isOlderVersion(installed, version) : await versionIn(previous))) await replace()
-        else if (installed) await removePrevious()
+        if (page && installed && isOlderVersion(installed, version)) await replace()
       }),
   }
 }
