@@ -4,7 +4,7 @@ import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { answerOf } from '../kit/nodes/token-calls.ts'
-import { importChat } from '../kit/social/chats.ts'
+import { importTurns } from '../kit/social/turns.ts'
 
 let ada: SocialNode
 beforeEach(async () => {
@@ -19,11 +19,11 @@ const closings = {
 }
 const tool = async (name: 'search' | 'read_conversation', input: object): Promise<string> =>
   JSON.stringify(await ada.call('assistant.call', { name: 'test', reads: 'all', tool: name, input: { ...input } }))
-const importBranch = () => importChat(ada, [...turns, 'And sorbs?', 'Sorbs soften in straw.'], { branchOf: 'original' })
+const importBranch = () => importTurns(ada, [...turns, 'And sorbs?', 'Sorbs soften in straw.'], { branchOf: 'original' })
 
 describe.each(Object.entries(closings))('a chat that is %s', (_, close) => {
   it('closes its branch to assistants, but not to its owner', async () => {
-    const original = await importChat(ada, turns, { id: 'original' })
+    const original = await importTurns(ada, turns, { id: 'original' })
     const branch = await importBranch()
     expect(await tool('read_conversation', { conversation: branch.id })).toContain('first frost')
 
@@ -35,7 +35,7 @@ describe.each(Object.entries(closings))('a chat that is %s', (_, close) => {
   })
 
   it.each(['opened with', 'attached to'])('closes the draft of a dialog that it was %s', async (way) => {
-    const { id, messages } = await importChat(ada, turns)
+    const { id, messages } = await importTurns(ada, turns)
     const changes = { highlight: 'after the first frost' }
     const draft =
       way === 'opened with'
@@ -53,7 +53,7 @@ describe.each(Object.entries(closings))('a chat that is %s', (_, close) => {
     const bo = forTest(await socialNode({ handle: 'bo' }))
     await bo.call('people.follow', { who: await ada.invite() })
     await settled(ada, bo)
-    const { id } = await importChat(ada, turns)
+    const { id } = await importTurns(ada, turns)
     const post = await ada.call('shares.create', { items: [id], policy: { people: [bo.did], permissions: { quote: true } } })
     await settled(ada, bo)
     const quote = await bo.call('shares.create', { comment: 'See', quote: post.id, rule: 'unanimous', policy: { link: true } })
@@ -69,14 +69,14 @@ describe.each(Object.entries(closings))('a chat that is %s', (_, close) => {
 
 it('lists a branch among the copies of its original', async () => {
   const branch = await importBranch()
-  const original = await importChat(ada, turns, { id: 'original' })
+  const original = await importTurns(ada, turns, { id: 'original' })
   expect((await ada.call('conversations.remains', { conversations: [original.id] })).conversations).toMatchObject([
     { id: branch.id },
   ])
 })
 
 it('asks about a branch whose original was deleted', async () => {
-  const original = await importChat(ada, turns, { id: 'original' })
+  const original = await importTurns(ada, turns, { id: 'original' })
   await importBranch()
   await closings.deleted(original.id)
   expect((await ada.call('projects.questions', {})).items).toMatchObject([{ reason: 'deleted' }])
@@ -84,8 +84,8 @@ it('asks about a branch whose original was deleted', async () => {
 
 it('treats a branch whose original is unknown as an ordinary chat', async () => {
   const branch = await importBranch()
-  await closings['made private']((await importChat(ada, ['Another', 'chat'])).id)
-  await closings.deleted((await importChat(ada, ['A third', 'chat'])).id)
+  await closings['made private']((await importTurns(ada, ['Another', 'chat'])).id)
+  await closings.deleted((await importTurns(ada, ['A third', 'chat'])).id)
   expect(await tool('read_conversation', { conversation: branch.id })).toContain('first frost')
   expect((await ada.call('projects.questions', {})).items).toEqual([])
 })
@@ -93,7 +93,7 @@ it('treats a branch whose original is unknown as an ordinary chat', async () => 
 describe('the share dialog’s draft', () => {
   const place = 'share 1'
   async function drafted(): Promise<ConversationId> {
-    const { id } = await importChat(ada, turns)
+    const { id } = await importTurns(ada, turns)
     await ada.call('drafts.set', {
       place,
       text: JSON.stringify({ changes: { redact: ['frost'] }, opening: { source: { items: [id] } } }),
