@@ -128,10 +128,12 @@ export const socialFeatures = networkFeatures
       const { createSharing } = await import('../social/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       const { scoped } = await import('../library/conversations/index.ts')
+      const { wholeConversation } = await import('../library/sessions/whole-conversation.ts')
       const { createIdentities } = await import('./identities.ts')
       const { createProjectLinks } = await import('../social/projects/links.ts')
       return createSharing(context, {
-        versionOf: async (call, id) => (await library.library.find(scoped(context.accountOf, call), id)).row.version,
+        conversationOf: async (call, id) =>
+          wholeConversation(library.library, await library.library.find(scoped(context.accountOf, call), id)),
         identityOf: createIdentities(context),
         delivery,
         reconcile,

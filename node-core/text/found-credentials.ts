@@ -1,7 +1,7 @@
 /** The result of looking for credentials in texts. It can be stored, and applied without loading the rules. */
 
 /** A hash of the rules' source, which a test checks. A result of other rules is not used. */
-export const CREDENTIAL_RULES = 'a33297292e80'
+export const CREDENTIAL_RULES = '58f70d0fbef7'
 
 /** A range of the text with the index `at`, and the `text` that replaces it. */
 export interface Position {
@@ -21,6 +21,8 @@ export interface FoundCredentials {
   positions: Position[]
   /** For checking what was made from the texts, such as a title or a summary. */
   secrets: Secret[]
+  /** The credentials that are no guesses, and are removed wherever they recur. */
+  certain: string[]
 }
 
 export function withoutPositions(texts: readonly string[], positions: readonly Position[]): string[] {

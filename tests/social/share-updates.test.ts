@@ -165,7 +165,7 @@ it('keeps a password hidden in an old turn after the turn that gave it away is u
   for (const prompt of ['Never mind', 'One more thing']) {
     session.turn(prompt, 'Fine.')
     await ada.call('shares.update', { share: id, refresh: true, replace: true })
-    expect(await read(ada, id)).toMatch(new RegExp(`It printed \\[redacted\\] once.*${prompt}`, 's'))
+    expect(await read(ada, id)).toMatch(new RegExp(`It printed \\[redacted secret\\] once.*${prompt}`, 's'))
   }
 })
 

@@ -30,7 +30,7 @@ export type { AccountRef, ConversationTree, Library, VisibleConversation } from 
 export { type ScopedAccount, type ScopedCall, scoped, whereOpen } from './reading/scoped.ts'
 export { messagesBefore } from './reading/search-results.ts'
 export { agentSources, isSubagent } from './reading/session-labels.ts'
-export { idOfEntry, summaryOf } from './reading/views.ts'
+export { idOfEntry, summaryOf, unitView } from './reading/views.ts'
 export type { ConversationState } from './rules.ts'
 export { describeFile, hasDamage, isReplaced, partlyLost } from './store/damage.ts'
 export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, rowsAt, type StoredRow, sourceOf } from './store/load.ts'

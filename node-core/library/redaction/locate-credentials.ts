@@ -2,7 +2,7 @@
 import type { FoundCredentials, Secret } from '../../text/found-credentials.ts'
 import { findInUrls } from './detect/credentials.ts'
 import { decodeEscapes, decodeJson, type Range, withAsciiDigits } from './detect/decode.ts'
-import { findSecrets } from './detect/secrets.ts'
+import { findSecrets, mayRecur } from './detect/secrets.ts'
 import { before, disjoint } from './detect/spans.ts'
 import { isJson } from './is-json.ts'
 import { positionsInFields } from './replace.ts'
@@ -36,7 +36,11 @@ export async function locateCredentials({ texts, bare }: Texts): Promise<FoundCr
   )
   const read = decodeEscapes(written.text)
   const inRead = (await findSecrets(withAsciiDigits(read.text), bare)).map(read.source)
-  const found = disjoint([...inRead, ...(read.text === written.text ? [] : findInUrls(written.text))])
+  const all = [...inRead, ...(read.text === written.text ? [] : findInUrls(written.text))]
+  const certain = all.flatMap(({ kind, isGuess, start, end }) =>
+    kind === 'secret' && !isGuess ? written.text.slice(start, end) : [],
+  )
+  const found = disjoint(all)
   const spans = disjoint(found.map(written.source))
   // An excerpt can quote a tool's input with or without the escapes of JSON.
   const secrets = [...found.map((span) => secretAt(written.text, span)), ...spans.map((span) => secretAt(source, span))]
@@ -47,5 +51,6 @@ export async function locateCredentials({ texts, bare }: Texts): Promise<FoundCr
       spans.map(({ start, end }) => ({ start, end, text: '[redacted secret]' })),
     ),
     secrets: [...new Map(secrets.map((one) => [`${one.start} ${one.end} ${one.within}`, one])).values()],
+    certain: [...new Set(certain)].filter(mayRecur),
   }
 }

@@ -1,6 +1,7 @@
 /** Worker thread that redacts one share at a time. */
 import { answerJobs } from '../../util/job-worker.ts'
+import { readSurroundings } from './read-fields.ts'
 import { redact } from './redact.ts'
-import type { Job } from './redactor.ts'
+import type { Job, Result } from './redactor.ts'
 
-answerJobs(({ fields, options }: Job) => redact(fields, options))
+answerJobs<Job, Result>(({ fields, options, findsOnly }) => (findsOnly ? readSurroundings : redact)(fields, options))

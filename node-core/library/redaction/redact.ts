@@ -1,38 +1,25 @@
 /** Redacts all texts of a share together, so that a secret is found even if it spans units or recurs without context. */
 
-import {
-  type Mark,
-  type PersonalDocument,
-  type Redaction,
-  redaction,
-  type SharePreview,
-} from '../../contract/api/social/share-preview.ts'
+import { type Mark, type Redaction, redaction, type SharePreview } from '../../contract/api/social/share-preview.ts'
 import type { RememberedName, ShareSource } from '../../contract/api/social/shares.ts'
-import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Scans } from './detect/blocks.ts'
 import { countUpTo, decodeEscapes, type Range } from './detect/decode.ts'
-import { type DetectOptions, detect } from './detect/detect.ts'
 import { coveredBy, disjoint, occurrences, type Span } from './detect/spans.ts'
 import type { Field } from './field.ts'
-import { isJson } from './is-json.ts'
-import { listedFinds, MAX_DOCUMENTS, MAX_OTHER_WORDS } from './limits.ts'
+import { idOf, thingOf, wordId } from './ids.ts'
+import { listedFinds, MAX_OTHER_WORDS } from './limits.ts'
+import { listDocuments } from './list-documents.ts'
 import { markKind, marksInFields } from './marks.ts'
-import { wordsOfAnswers } from './people/common-words.ts'
-import { fold, lexiconFor } from './people/lexicon.ts'
-import { modelNames, type ScoredPassage } from './people/model-names.ts'
+import { fold } from './people/lexicon.ts'
 import { titleStart } from './people/name-forms.ts'
-import { otherWordsIn } from './people/other-words.ts'
 import type { Candidates } from './people/people.ts'
 import type { KnownNames } from './people/persons.ts'
+import { type ReadOptions, readFields } from './read-fields.ts'
 import { type Replacement, replaceInFields } from './replace.ts'
 import { createStandIns } from './stand-ins.ts'
+import { carriedFinds } from './surroundings.ts'
 
-export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' | 'accept' | 'hidePersonal' | 'hideSecrets'> {
-  /** What the name model has read. */
-  scored?: readonly ScoredPassage[] | undefined
-  /** Skips the lists of names, for a text that has no use for them. */
-  withoutLexicon?: boolean | undefined
-}
+export interface RedactOptions extends ReadOptions, Pick<ShareSource, 'keep' | 'hidePersonal' | 'hideSecrets'> {}
 export interface Redacted
   extends Pick<
     SharePreview,
@@ -52,8 +39,6 @@ type List = keyof typeof listedFinds
 const MAX_FORMS = 10
 
 const listOf = ({ kind, isListed }: Span): List => (kind === 'uncertain' ? 'secrets' : isListed ? 'personal' : 'redactions')
-const idOf = (kind: Span['kind'], thing: string): string => scopedId('redaction', kind, thing).slice(0, 12)
-const wordId = (word: string): string => idOf('word', fold(word))
 
 function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail' | 'personal'> {
   if (kind === 'email' || kind === 'phone' || kind === 'custom' || kind === 'secret') return { kind }
@@ -62,29 +47,12 @@ function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail' | 'personal'>
   return { kind: 'secret', ...(detail && { detail }), ...(personal && { personal }) }
 }
 
-/** These kinds have one entry for a person or thing, however it is spelled. */
-const grouped = new Set<Span['kind']>(redaction.shape.personal.unwrap().options)
-
 /** The longest spelling names the entry. */
 function addForm(entry: Redaction, form: string): void {
   const { text, forms = [] } = entry
   if (form === text || forms.includes(form) || forms.length === MAX_FORMS) return
   if (form.length > text.length) entry.text = form
   entry.forms = [...forms, form.length > text.length ? text : form]
-}
-
-async function candidatesIn(
-  fields: readonly Field[],
-  { withoutLexicon, withoutListed, scored = [], names = [], accept = [] }: RedactOptions,
-): Promise<Candidates & { hasOtherLanguage: boolean }> {
-  const lexicon = await lexiconFor(!withoutLexicon)
-  const { people, employers, others } = modelNames(scored, lexicon)
-  const isInAnswers = wordsOfAnswers(fields)
-  const { words, hasOtherLanguage } = otherWordsIn(withoutListed ? [] : fields, others, isInAnswers, lexicon)
-  const earlier = names.flatMap(({ kind, spellings }) => (kind === 'word' ? spellings : []))
-  const otherWords = [...new Map([...words, ...earlier].map((word) => [fold(word), word])).values()]
-  const hiddenWords = accept.length > 0 ? otherWords.filter((word) => accept.includes(wordId(word))) : []
-  return { lexicon, hasTitle: !!fields[0]?.isTitle, isInAnswers, people, employers, otherWords, hiddenWords, hasOtherLanguage }
 }
 
 /** The second list: faint finds, and then possible names. `unlisted` are the mentions that no entry of another list covers. */
@@ -104,45 +72,6 @@ function listWords(
     otherWords: shown.map((word) => ({ id: wordId(word), text: word, applied: isHidden(word) })),
     moreWords: all.length - shown.length || undefined,
   }
-}
-
-/** A document that is left out takes the copies of its code blocks with it. */
-function listDocuments(
-  text: string,
-  fields: readonly Field[],
-  placed: readonly Range[],
-  found: readonly Span[],
-  accept: readonly string[] = [],
-) {
-  const all = found.map((span) => {
-    const content = text.slice(span.start, span.end)
-    const id = idOf('document', content)
-    const kind = span.identity as PersonalDocument['kind']
-    return {
-      span,
-      entry: { id, kind, text: (/\S[^\r\n]{0,79}/.exec(content)?.[0] ?? '').toWellFormed(), applied: accept.includes(id) },
-    }
-  })
-  const leftOut = all.flatMap(({ span, entry: { id, applied } }) => {
-    if (!applied) return []
-    const own = placed.flatMap(({ start, end }, at) =>
-      start < span.end && end > span.start
-        ? { start: Math.max(start, span.start), end: Math.min(end, span.end), order: fields[at]?.order }
-        : [],
-    )
-    const units = new Set(own.map(({ order }) => order))
-    const copies = placed.filter((_, at) => fields[at]?.isCopy && units.has(fields[at].order))
-    // Each paragraph is a field, and one stand-in is enough.
-    return [...own, ...copies].map(({ start, end }, at) => ({
-      id,
-      kind: 'custom' as const,
-      start,
-      end,
-      text: at === 0 ? '[redacted document]' : '',
-    }))
-  })
-  const entries = [...new Map(all.map(({ entry }) => [entry.id, entry])).values()]
-  return { leftOut, documents: entries.filter(({ applied }, at) => applied || at < MAX_DOCUMENTS) }
 }
 
 /**
@@ -203,18 +132,10 @@ function possibleOwnName(
 
 /** Error: `bad-request` for an unknown region. */
 export async function redact(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
-  let text = ''
-  const placed = fields.map((field) => {
-    text += (field.continues ? '\n' : '\0') + field.text
-    return { start: text.length - field.text.length, end: text.length, json: isJson(field.text) }
-  })
-  const ends = placed.map(({ end }) => end)
-  const fieldAt = (at: number): Field | undefined => fields[countUpTo(ends, at)]
+  const { text, placed, fieldAt, candidates, spans, scans } = await readFields(fields, options)
+  const found = options.surroundings ? [...spans, ...carriedFinds(text, placed, spans, options.surroundings)] : spans
   const isMention = ({ kind, start }: Span): boolean =>
     kind === 'email' && text[start - 1] === '@' && !!fieldAt(start)?.hasMentions
-  const jsonFields = placed.filter(({ json }) => json)
-  const candidates = await candidatesIn(fields, options)
-  const { spans: found, scans } = await detect(text, jsonFields, (at) => fieldAt(at)?.voice ?? 'user', candidates, options)
   const mentions = disjoint(found.filter(isMention))
   const isInMention = coveredBy(mentions)
   const {
@@ -240,7 +161,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     .map((span) => ({ span, order: orderOf(span) }))
     .sort((a, b) => Number(!!a.span.recurs) - Number(!!b.span.recurs) || a.order - b.order || a.span.start - b.span.start)
 
-  const { standIn, names } = createStandIns(options.names ?? [])
+  const { standIn, names } = createStandIns(options.names ?? [], options.surroundings && text)
   const lists: Record<List, Map<string, Redaction>> = { redactions: new Map(), secrets: new Map(), personal: new Map() }
   const byDefault: Record<List, boolean> = { redactions: true, secrets: !!options.hideSecrets, personal: !!options.hidePersonal }
   const applied: (Span & Replacement & { id: string })[] = []
@@ -250,7 +171,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const original = span.value ?? text.slice(span.start, span.end)
     const replacement = span.isRest ? '' : standIn(span, original)
     const list = listOf(span)
-    const thing = (grouped.has(span.kind) && span.identity) || original
+    const thing = thingOf(span, original)
     const key = `${span.kind} ${thing}`
     let entry = lists[list].get(key)
     const id = ids.get(key) ?? chosenId(span, thing, options)

@@ -1,6 +1,7 @@
 /** The texts that replace finds, and the names that a share remembers so that its updates hide them in the same way. */
 import type { RememberedName } from '../../contract/api/social/shares.ts'
 import type { Span } from './detect/spans.ts'
+import { fold } from './people/lexicon.ts'
 
 const labels: Partial<Record<Span['kind'], string>> = { birth: 'birth date', health: 'health detail', money: 'money detail' }
 
@@ -16,7 +17,26 @@ interface StandIns {
   names(): RememberedName[]
 }
 
-export function createStandIns(earlier: readonly RememberedName[]): StandIns {
+/** Returns a function that shortens a name to the words that `text` has. */
+function wordsWithin(text: string): (name: string) => string {
+  let folded: string | undefined
+  const known = new Map<string, string>()
+  return (name) => {
+    folded ??= fold(text)
+    const within =
+      known.get(name) ??
+      name
+        .split(' ')
+        .filter((word) => folded?.includes(fold(word)))
+        .join(' ')
+    known.set(name, within)
+    return within
+  }
+}
+
+/** `sent` is given if names can come from turns that are not sent. Only those of their words that it has are remembered. */
+export function createStandIns(earlier: readonly RememberedName[], sent?: string): StandIns {
+  const toRemember = sent === undefined ? (name: string) => name : wordsWithin(sent)
   const allSeries = new Map<string, Series>()
   const names = new Map<string, RememberedName>()
 
@@ -45,7 +65,7 @@ export function createStandIns(earlier: readonly RememberedName[]): StandIns {
       if (['secret', 'email', 'phone', 'model'].includes(kind)) return `[redacted ${kind}]`
       const number = numberOf(kind === 'home' ? 'user' : kind, [identity ?? original, ...(spellings ?? [])])
       if (kind === 'name' || kind === 'organization' || kind === 'word')
-        remember({ kind, number, spellings: spellings ?? [identity ?? original] })
+        remember({ kind, number, spellings: (spellings ?? [identity ?? original]).map(toRemember).filter(Boolean) })
       if (kind === 'home') return number === 1 ? '~' : `~user${number}`
       return kind === 'user' ? `user${number === 1 ? '' : number}` : `[redacted ${labels[kind] ?? kind} ${number}]`
     },

@@ -9,6 +9,7 @@ export interface StoredCredentials {
   /** By ordinal, for every message that was read. They refer to `textsOfParts`. */
   positions: Map<number, Position[]>
   secrets: Secret[]
+  certain: string[]
 }
 
 export const FACTS_COLLECTION = 'sessions.facts'

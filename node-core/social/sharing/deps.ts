@@ -6,7 +6,7 @@ import type { Handlers } from '../../contract/method.ts'
 import type { PackageRef } from '../../contract/social/post.ts'
 import type { SharePackage } from '../../contract/social/share-package.ts'
 import type { ReadNames } from '../../library/redaction/index.ts'
-import type { FindSession } from '../../library/sessions/index.ts'
+import type { FindSession, WholeConversation } from '../../library/sessions/index.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Tunnel } from '../../network/tunnel/index.ts'
@@ -76,8 +76,8 @@ export interface SharingServices {
   onImportReport(find: FindOutdatedShares): void
   /** Repairs the conversations of these items now, if an earlier release stored them and their turn has not come. */
   repairSessions(account: Did, items?: readonly string[]): Promise<void>
-  /** Differs whenever the conversation has changed. Error: `not-found`. */
-  versionOf(call: AccountCall, conversation: ConversationId): Promise<number>
+  /** Error: `not-found`. */
+  conversationOf(call: AccountCall, conversation: ConversationId): Promise<WholeConversation>
   findSession: FindSession
   projectLinks: ProjectLinks
   posts: StoredPosts

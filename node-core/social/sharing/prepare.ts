@@ -21,6 +21,7 @@ import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import { revealedBetween, withRevealed } from './content/still-hidden.ts'
 import { summaryUnits } from './content/summary.ts'
+import { restOf } from './content/surroundings.ts'
 import { unsplitTexts } from './content/unsplit.ts'
 import { versionOfSource } from './content/version.ts'
 import { chooseVersions } from './content/versions.ts'
@@ -132,11 +133,14 @@ export async function prepare(
   const drafts = new Set(versions.flatMap(({ unit, shared }) => (shared ? [] : unit)))
   const kept = all.filter(({ id }) => !drafts.has(id))
   const shown = isAsShown ? await asShown(deps.library, call, kept, all) : undefined
+  const unsplit = await unsplitTexts(deps.library, call, kept)
+  const sent = kept.filter(({ file }) => !file || source.attachments !== false)
   const composed = await compose(
     {
       units: shown?.units ?? kept,
       hasFacts: isAsShown,
-      unsplit: await unsplitTexts(deps.library, call, kept),
+      unsplit,
+      rest: await restOf(deps, call, source, { ...selected, sent, unsplit }, checks.known),
       summary: source.summary ? await summaryUnits(deps.library, call, source, shared, checks.words) : [],
       title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,

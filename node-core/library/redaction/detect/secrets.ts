@@ -14,18 +14,19 @@ import { isWordy } from './values.ts'
 /** Gives a rule's finds in the whole text, perhaps from a cache. */
 type RunRule<Result> = (name: string, rule: (text: string) => Result) => Result
 
+/** Whether a secret is removed where it has no label. A short word is not, because that would blank out prose. */
+export const mayRecur = (secret: string): boolean => secret.length >= 6 && !/^[a-z]{1,10}$/i.test(secret)
+
 /**
- * Finds where a secret recurs without its label. Skips a password that is a short word, which would blank out prose. Also skips a
- * guessed secret that is made of words, where it is part of a longer name that code declares.
+ * Finds where a secret recurs without its label. Skips a guessed secret that is made of words, where it is part of a longer name
+ * that code declares.
  */
 function recurrences(text: string, spans: readonly Span[]): Span[] {
   const valuesOf = (some: readonly Span[]): Set<string> =>
     new Set(
       some
-        .flatMap(({ kind, start, end }) =>
-          kind === 'secret' && end - start >= 6 && end - start <= 500 ? text.slice(start, end) : [],
-        )
-        .filter((secret) => !/^[a-z]{1,10}$/i.test(secret)),
+        .flatMap(({ kind, start, end }) => (kind === 'secret' && end - start <= 500 ? text.slice(start, end) : []))
+        .filter(mayRecur),
     )
   const certain = valuesOf(spans.filter(({ isGuess }) => !isGuess))
   const places = occurrences(text, valuesOf(spans), 'secret')

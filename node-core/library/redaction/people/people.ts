@@ -17,7 +17,7 @@ import { couldBePerson, findNamesOfAddresses } from './names-of-addresses.ts'
 import { assistantsOwnNames, isSampleMember, isWordOfTitle } from './nobody.ts'
 import { findOrganizations } from './organizations.ts'
 import { findPassages } from './passages.ts'
-import { findPersons, type KnownNames } from './persons.ts'
+import { findPersons, type IntroducedPerson, type KnownNames } from './persons.ts'
 import { findUncasedNames } from './uncased-names.ts'
 
 export interface PeopleOptions extends Pick<ShareSource, 'names'> {
@@ -30,6 +30,8 @@ export interface PeopleOptions extends Pick<ShareSource, 'names'> {
 /** What was collected from the prose before the rules run. */
 export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
   lexicon: Lexicon
+  /** The people in the rest of the conversation. */
+  introduced: readonly IntroducedPerson[]
   /** Whether the first text is a title. */
   hasTitle: boolean
   /** Whether an answer has this word in lower case. */
@@ -44,7 +46,7 @@ export function findPeople(
   reading: Reading,
   scan: Scan,
   { authors: allAuthors, addresses, emails }: Record<'authors' | 'addresses' | 'emails', readonly Span[]>,
-  { lexicon, hasTitle, isInAnswers, people, employers, hiddenWords, otherWords }: Candidates,
+  { lexicon, hasTitle, isInAnswers, people, introduced, employers, hiddenWords, otherWords }: Candidates,
   { known, anonymous = false, withoutListed, names: remembered = [] }: PeopleOptions,
 ): Span[] {
   const { text } = reading
@@ -85,7 +87,7 @@ export function findPeople(
     ...allAuthors.filter((span) => span.isGuess && couldBePerson(text.slice(span.start, span.end), lexicon) && !isSample(span)),
     ...findNamesOfAddresses(text, emails.filter(isSomeones), lexicon).filter(({ start }) => !taken[start]),
   ]
-  const found = { names, authors, earlier: earlier('name'), fromModel: people }
+  const found = { names, authors, introduced, earlier: earlier('name'), fromModel: people }
   const persons = findPersons(searchable, found, { ...known, isAnonymous: anonymous }, lexicon)
   const { passages, faint } = findPassages(
     reading,

@@ -43,6 +43,8 @@ interface Person {
   isPresent: boolean
 }
 
+export type IntroducedPerson = Pick<Person, 'identity' | 'spellings' | 'isSure'>
+
 /** Bounds the work for a name that thousands of people in one text share. */
 const NAMESAKES = 50
 const isParticle = new RegExp(`^(?:${particle}|dr|prof|jr|بن|بنت|أبو|عبد|الله)$`, 'i')
@@ -89,6 +91,8 @@ const singleKanji = /[一-龯](?=さん|さま|くん|ちゃん|[様君氏殿は
 interface Found {
   names: readonly Span[]
   authors: readonly Span[]
+  /** People from the rest of the conversation. They come first, so that their ids do not depend on what is shared. */
+  introduced: readonly IntroducedPerson[]
   /** Names that an earlier version of the share had, and names that the model found. */
   earlier: readonly string[]
   fromModel: readonly string[]
@@ -138,6 +142,18 @@ export function findPersons(
     named.set(name, person)
     person.isPresent = true
     return person
+  }
+  for (const { identity, spellings: names, isSure } of found.introduced) {
+    const count = everyone.length
+    // A short form could be taken for a namesake.
+    const person = personNamed(
+      names.reduce((longest, name) => (name.length > longest.length ? name : longest), identity),
+      'text',
+    )
+    if (everyone.length > count) person.identity = identity
+    person.isPresent = true
+    person.isSure ||= isSure
+    names.forEach(introduce)
   }
   found.earlier.forEach(introduce)
   for (const span of [...found.authors, ...found.names].sort((a, b) => a.start - b.start)) {

@@ -9,6 +9,7 @@ import type { SharingDeps } from '../deps.ts'
 import { knownNames } from '../known-names.ts'
 import { wordsOf } from '../words.ts'
 import type { AccountCall } from './select.ts'
+import type { Rest } from './surroundings.ts'
 
 export interface Checks {
   account: Did
@@ -18,7 +19,9 @@ export interface Checks {
   /** Nobody reads the lists of finds, so they may be incomplete. */
   textsOnly?: boolean
   wait: ModelWait
-  readNames(fields: readonly Field[]): ReturnType<ReadNames>
+  readNames(fields: readonly Field[], wait: ModelWait): ReturnType<ReadNames>
+  /** What the rest of the conversations shows about the fields. */
+  rest?: Rest
 }
 export interface Finds
   extends Pick<
@@ -42,17 +45,19 @@ export const checksFor = async (deps: SharingDeps, call: AccountCall, wait: Mode
   words: await wordsOf(deps, call.account),
   known: await knownNames(deps, call.account),
   wait,
-  readNames: (fields) => deps.readNames(call, fields, wait),
+  readNames: (...input) => deps.readNames(call, ...input),
 })
 
 /** Returns one redacted text for each field. Only library content is given to the model. Error: `too-large`. */
 export async function checkFields(
   fields: readonly Field[],
-  { account, words, known, textsOnly, wait, readNames }: Checks,
+  { account, words, known, textsOnly, wait, readNames, rest }: Checks,
   source: ShareSource,
   bare: readonly string[],
 ): Promise<Finds & { texts: string[]; marks: Mark[][] }> {
-  const { progress, scored } = source.items?.length ? await readNames(fields) : {}
+  const { progress, scored } = source.items?.length ? await readNames(fields, wait) : {}
+  // The model reads nothing that is left out, but what it found there before still counts.
+  const earlier = rest?.leftOut.length ? (await readNames(rest.leftOut, 'skip')).scored : []
   const { keep, accept = [], redact, region, hidePersonal, hideSecrets, anonymous } = source
   const options = {
     keep,
@@ -63,10 +68,11 @@ export async function checkFields(
     hideSecrets,
     anonymous,
     words,
-    bare,
+    bare: [...bare, ...(rest?.secrets ?? [])],
+    surroundings: rest?.finds,
     known,
     textsOnly,
-    scored,
+    scored: scored && [...scored, ...earlier],
     names: source.names,
     subject: source.items?.[0] && `${account} ${source.items[0]}`,
   }

@@ -52,7 +52,7 @@ function fieldOf<Key extends string>(
   return [{ field: { text: holder[key], ...options }, place: path + key, write }]
 }
 
-function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
+export function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
   // The tool input of a saved or imported share is JSON text already.
   const encoded = kind === 'tool-call' && typeof data === 'string' && isJson(data) && data
   const shown = text || encoded || (data === undefined ? '' : JSON.stringify(data, null, 2))
@@ -71,10 +71,10 @@ function postUnitOf({ role, kind, text, code, language, name, title, data, call,
   }
 }
 
-const voiceOf = ({ role, kind }: PostUnit): Field['voice'] =>
+export const voiceOf = ({ role, kind }: Pick<PostUnit, 'role' | 'kind'>): Field['voice'] =>
   kind.startsWith('tool-') || role === 'tool' ? 'tool' : role === 'assistant' ? 'assistant' : 'user'
 
-const speaker = ({ message, role }: Unit): string => `${message} ${role}`
+export const speaker = ({ message, role }: Unit): string => `${message} ${role}`
 
 async function collect({ units: chosen, summary = [], hasFacts, readBlob }: Material, source: ShareSource) {
   const units = [...summary]

@@ -120,8 +120,12 @@ function separated(
   return replaced
 }
 
-interface Selection {
+export interface Selection {
   units: Unit[]
+  /** `units` and `removed`, in their order. */
+  offered: Unit[]
+  /** The user's versions of units, anywhere in the conversations. */
+  edits: Note[]
   /** The messages of `items` in order, including those of which nothing is shared. */
   messageIds: MessageId[]
   /** The units that `omit` names. */
@@ -277,7 +281,7 @@ export async function selectUnits(
     total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
   const first = conversations[0] && (await describe(conversations[0]))
   let title = first?.title ?? undefined
-  const isWhole = first && named.has(first.id) && unwanted.size === 0 && !leafIn(first.id)
+  const isWhole = first && named.has(first.id) && unwanted.size + edits.size === 0 && !leafIn(first.id)
   if (first && title && !first.edited.title && !isWhole)
     title = await titleWithin(title, shared.flat(), async () => {
       const page = await library['conversations.messages']({ conversation: first.id, limit: TITLE_WITHIN }, call)
@@ -290,6 +294,8 @@ export async function selectUnits(
   const sharedCalls = shared.flat().filter(({ id }) => agentCalls.has(id)).length
   return {
     units,
+    offered: all,
+    edits: notes,
     messageIds: [...messageIds],
     agentCalls: { total: agentCalls.size, notShared: agentCalls.size - sharedCalls },
     removed: all.filter(isRemoved),

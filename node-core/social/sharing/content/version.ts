@@ -12,7 +12,7 @@ import { type AccountCall, pages } from './select.ts'
 export async function versionOfSource(deps: SharingDeps, call: AccountCall, source: ShareSource): Promise<string | undefined> {
   const [target, ...others] = new Set(source.items?.map((item) => item.slice(0, 26) as ConversationId))
   if (!target || others.length > 0) return undefined
-  const version = await deps.versionOf(call, target)
+  const { version } = await deps.conversationOf(call, target)
   const notes = await Array.fromAsync(pages((cursor) => deps.library['notes.list']({ target, cursor, limit: 200 }, call)))
   const hidden = [await wordsOf(deps, call.account), source.hidePersonal && (await knownNames(deps, call.account))]
   return scopedId(
