@@ -25,6 +25,8 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'The quotation is not in the post. Quote from one paragraph, code block or diff.': 'reason.quotation',
   'Accept the request first.': 'reason.accept-first',
   'Accept the request to open its files.': 'reason.accept-first',
+  'This was made and then removed.': 'reason.removed',
+  'This reply was sent and then deleted.': 'reason.removed',
   'The share was revoked.': 'reason.revoked',
   'Only VIVIM accounts can receive encrypted messages.': 'reason.no-account',
   'That person has no VIVIM account. They can receive public posts and links.': 'reason.no-account',

@@ -1,5 +1,6 @@
 /** Handlers for `contract/api/social/circles.ts`. */
 
+import { createOnce } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import type { Circle, CircleDetail, circles as methods } from '../../contract/api/social/circles.ts'
@@ -81,9 +82,11 @@ async function editedSettings(
 }
 
 export function circleHandlers(
-  context: ContextWith<'clock' | 'random' | 'records'>,
+  context: ContextWith<'clock' | 'random' | 'records' | 'storage'>,
   { delivery, people, owner, offers, joining, changed, membership, notifications, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
+  const once = createOnce(context, 'circles.retry-key')
+
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {
     const found = (await joinedCircle(context.records(account), account, id)) ?? (await offers.get(account, id))
     if (!found) throw new VivimError('not-found')
@@ -219,18 +222,23 @@ export function circleHandlers(
       return { items: await Promise.all(items.map((item) => summary(account, item))), next }
     },
     'circles.get': ({ circle }, { account }) => detail(account, circle),
-    async 'circles.create'(given, { account }) {
-      await people.requireProfile(account)
-      const nonce = toBase32(context.random(16))
-      const id = circleIdOf(account, nonce)
-      await membership.markCurrent(account, id)
-      await context.records(account).update(async (batch) => {
-        const settings = await editedSettings(batch, account, defaults, given)
-        const self = { id: account, role: 'owner', state: 'active', version: 1, since: 1 } as const
-        await owner.rotate(batch, { id, nonce, owner: account, settings, members: [self] })
-      })
-      return detail(account, id)
-    },
+    'circles.create': ({ key, ...given }, { account }) =>
+      once(account, key, {
+        async create(made) {
+          await people.requireProfile(account)
+          const nonce = toBase32(context.random(16))
+          const id = circleIdOf(account, nonce)
+          await membership.markCurrent(account, id)
+          await context.records(account).update(async (batch) => {
+            const settings = await editedSettings(batch, account, defaults, given)
+            const self = { id: account, role: 'owner', state: 'active', version: 1, since: 1 } as const
+            await owner.rotate(batch, { id, nonce, owner: account, settings, members: [self] })
+          })
+          await made(id)
+          return detail(account, id)
+        },
+        find: (id) => detail(account, id),
+      }),
     async 'circles.edit'({ circle: id, ...given }, { account }) {
       await context.records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)

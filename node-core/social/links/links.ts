@@ -1,4 +1,5 @@
 /** Assembles links that open while their author is off, and guests' replies. See docs/reference/links.md. */
+import { createOnce } from '../../base/cache/index.ts'
 import type { Feature } from '../../base/feature.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
@@ -50,6 +51,7 @@ export function createLinks(
   const guests = createGuests(deps)
   const watcher = createWatcher(deps, hosts, guests)
   const reader = { send: hosts.send, random, now: () => clock.now() }
+  const once = createOnce(context, 'links.retry-key')
   const exclusive = createLocks()
   const mayCall = createRateLimiter(clock, CALLS_PER_HOUR)
   function spendCall(account: Did): void {
@@ -193,27 +195,32 @@ export function createLinks(
         )
         return { items, next: null, mayAnswer }
       },
-      async 'web-links.answer'({ share: id, text }, { account }) {
-        const { share, live, mayAnswer } = await find(account, id)
-        if (!mayAnswer) throw new VivimError('link-not-ready')
-        const { name, handle } = await deps.people.requireProfile(account)
-        const draft = { name: name || handle, text }
-        const reply: GuestReply = {
-          id: toBase32(random(16)),
-          by: 'author',
-          time: clock.now(),
-          ...replyFields(draft.name, text, []),
-        }
-        if (live) {
-          spendCall(account)
-          const { encrypted, id: signed } = await encryptComment(live.keys.secret, draft, random, live.keys.privateKey)
-          await hosts.write(() => hosts.at(live.host).comment(live.id, encrypted))
-          reply.id = signed
-        }
-        if (!(await guests.add(account, id, live ? keyOf(live) : ownThreadOf(share), [reply])))
-          throw new VivimError('link-thread-full')
-        return reply
-      },
+      'web-links.answer': ({ share: id, text, key }, { account }) =>
+        once(account, key, {
+          async create(made) {
+            const { share, live, mayAnswer } = await find(account, id)
+            if (!mayAnswer) throw new VivimError('link-not-ready')
+            const { name, handle } = await deps.people.requireProfile(account)
+            const draft = { name: name || handle, text }
+            const reply: GuestReply = {
+              id: toBase32(random(16)),
+              by: 'author',
+              time: clock.now(),
+              ...replyFields(draft.name, text, []),
+            }
+            if (live) {
+              spendCall(account)
+              const { encrypted, id: signed } = await encryptComment(live.keys.secret, draft, random, live.keys.privateKey)
+              await hosts.write(() => hosts.at(live.host).comment(live.id, encrypted))
+              reply.id = signed
+            }
+            if (!(await guests.add(account, id, live ? keyOf(live) : ownThreadOf(share), [reply])))
+              throw new VivimError('link-thread-full')
+            await made(reply.id)
+            return reply
+          },
+          find: async (reply) => (await guests.list(account, id)).find((one) => one.id === reply),
+        }),
       async 'web-links.open'({ link }, { account }) {
         spendCall(account)
         const { thread, reply: _reply, files, ...share } = await openLink(reader, addressIn(link))

@@ -1,5 +1,6 @@
 /** The methods that change chats. They work on any of the account's nodes. */
 
+import { createOnce } from '../../base/cache/index.ts'
 import { requireNamesRead } from '../../contract/api/models.ts'
 import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
 import type { SharePreview } from '../../contract/api/social/share-preview.ts'
@@ -55,6 +56,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   const { records, blobs, clock, random } = deps.context
   const { people, notifications } = deps
   const { history, views, files, live, withChatLock, advance, discard } = parts
+  const once = createOnce(deps.context, 'chats.retry-key')
   const viewOf = async (call: ScopedCall, id: string) => views.chatView(call, await views.find(call.account, id))
 
   async function resolve(account: Did, who: string, { orPhone = false } = {}): Promise<Did> {
@@ -147,23 +149,28 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       )
       return viewOf(call, id)
     },
-    async 'chats.create'({ name, members: given }, call) {
-      const { account } = call
-      await people.requireProfile(account)
-      const ids = new Set([account])
-      for (const who of given) ids.add(await unblocked(account, await resolve(account, who)))
-      const key = toBase32(random(16))
-      const revision = clock.now()
-      const members = [...ids].map((id) => ({ id, added: revision, since: 0 }))
-      const chat: StoredChat = { id: groupId(key), key, name, owner: account, revision, members, state: 'active', cleared: 0 }
-      const start = async (turn: Turn): Promise<void> => {
-        await turn.note('created', account)
-        await advance(turn)
-      }
-      await deps.membership.markCurrent(account, chat.id)
-      await withChatLock(account, chat.id, start, async () => chat)
-      return viewOf(call, chat.id)
-    },
+    'chats.create': ({ name, members: given, key: retryKey }, call) =>
+      once(call.account, retryKey, {
+        async create(made) {
+          const { account } = call
+          await people.requireProfile(account)
+          const ids = new Set([account])
+          for (const who of given) ids.add(await unblocked(account, await resolve(account, who)))
+          const key = toBase32(random(16))
+          const revision = clock.now()
+          const members = [...ids].map((id) => ({ id, added: revision, since: 0 }))
+          const chat: StoredChat = { id: groupId(key), key, name, owner: account, revision, members, state: 'active', cleared: 0 }
+          const start = async (turn: Turn): Promise<void> => {
+            await turn.note('created', account)
+            await advance(turn)
+          }
+          await deps.membership.markCurrent(account, chat.id)
+          await withChatLock(account, chat.id, start, async () => chat)
+          await made(chat.id)
+          return viewOf(call, chat.id)
+        },
+        find: (id) => viewOf(call, id).then((chat) => (chat.state === 'active' ? chat : undefined)),
+      }),
     'chats.rename': ({ chat, name }, call) => editGroup(call, chat, async () => ({ name })),
     async 'chats.add'({ chat: id, who }, call) {
       const { account } = call

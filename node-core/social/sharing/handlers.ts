@@ -2,6 +2,7 @@
 
 import { Readable } from 'node:stream'
 import { withAllowance } from '../../base/allowance.ts'
+import { createOnce } from '../../base/cache/index.ts'
 import { readImage } from '../../base/files/index.ts'
 import { copiesOf } from '../../base/sources/index.ts'
 import type { shares as methods, Share } from '../../contract/api/social/shares.ts'
@@ -41,6 +42,8 @@ export function shareHandlers(
   view(account: Did, id: string): Promise<Share>
 } {
   const { people } = deps
+
+  const once = createOnce(deps.context, 'shares.retry-key')
 
   const forOwner = { forOwner: true }
   async function find(account: Did, id: string, options?: typeof forOwner): Promise<Access> {
@@ -112,8 +115,14 @@ export function shareHandlers(
     }
   }
 
-  async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
+  async function save(
+    call: AccountCall,
+    change: ShareChange,
+    existing?: StoredShare,
+    made?: (id: string) => Promise<void>,
+  ): Promise<Share> {
     const { id, published } = await saveShare(deps, open, call, change, existing)
+    await made?.(id)
     if (published) return viewOf(published)
     await publish(call.account)
     return viewOf(await find(call.account, id))
@@ -183,7 +192,17 @@ export function shareHandlers(
       return alwaysRedacted(account)
     },
     'shares.file': async (input, call) => (await import('./file/export.ts')).exportShare(deps, input, call),
-    'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
+    'shares.create': ({ draft = false, key, ...change }, call) =>
+      once(call.account, key, {
+        create: (made) => save(call, { ...change, draft }, undefined, made),
+        async find(id) {
+          await requireOpenPosts(call.scope, id)
+          // The first call may have ended before the share was sent.
+          await publish(call.account)
+          const view = await viewOf(await find(call.account, id))
+          return view.state === 'revoked' ? undefined : view
+        },
+      }),
     async 'shares.edit'({ share, ...change }, call) {
       const old = await editable(call.account, share)
       const addsContent =

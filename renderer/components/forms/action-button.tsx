@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { useId, useState } from 'react'
 import type { Call } from '../../client.ts'
 import { useWrite, type WriteOptions } from '../../queries/write.ts'
 import { Button, type ButtonProps } from '../button.tsx'
@@ -14,8 +14,9 @@ interface Props<Answer> extends ButtonProps, Pick<WriteOptions<string, Answer>, 
 
 /** A button that runs a write, and shows its error. */
 export function ActionButton<Answer>({ action, label, warning, confirm, done, reload, children, ...button }: Props<Answer>) {
-  // The label is the input, because the live stream can turn the button into its opposite before the answer arrives.
-  const write = useWrite((call, _label: string) => action(call), { confirm, done, reload })
+  // The live stream can turn the button into its opposite before the answer arrives. That press must not be ignored, or wait.
+  const queue = `${useId()} ${label}`
+  const write = useWrite((call, _label: string) => action(call), { confirm, done, reload, queue })
   const [asking, setAsking] = useState(false)
   function run(): void {
     setAsking(false)

@@ -5,13 +5,23 @@ import { useText } from '../../app/language/language.tsx'
 import type { Call } from '../../client.ts'
 import type { Toast } from '../overlays/toasts.tsx'
 
+const HOST_PATIENCE_MS = 3000
+
+/** The node answers only after the link host has. If the host hangs, this resolves once the share itself is revoked. */
+async function revoke(call: Call, share: string): Promise<void> {
+  // A retry finds that a draft is already gone.
+  const answer = call(shares['shares.revoke'], { share }).catch(ignoreErrors('not-found'))
+  const inTime = await Promise.race([answer.then(() => true), new Promise((resolve) => setTimeout(resolve, HOST_PATIENCE_MS))])
+  const current = inTime ? undefined : await call(shares['shares.get'], { share }).catch(() => undefined)
+  if (current?.state !== 'revoked' || !current.hostedLink?.deletingFrom.length) await answer
+}
+
 /** Revokes shares. Returns the link hosts that have not confirmed the deletion, or undefined if that could not be read. */
 export async function revokeShares(call: Call, ids: readonly string[]): Promise<string[] | undefined> {
   const hosts = new Set<string>()
   let isKnown = true
   for (const share of ids) {
-    // A retry finds that a draft is already gone.
-    await call(shares['shares.revoke'], { share }).catch(ignoreErrors('not-found'))
+    await revoke(call, share)
     try {
       const after = await call(shares['shares.get'], { share }).catch(ignoreErrors('not-found'))
       for (const url of after?.hostedLink?.deletingFrom ?? []) hosts.add(new URL(url).host)

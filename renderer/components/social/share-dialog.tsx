@@ -152,7 +152,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
       ? edit({ share: share.id, ...input })
       : invite
         ? call(shareInvites['shares.invite'], { ...input, ...invite, ...phoneLink, phone: !policy.maxViews })
-        : call(shares['shares.create'], input))
+        : call(shares['shares.create'], { ...input, key: draft.key }))
     const sent = saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved
     // The share exists now, so a failure to follow must not invite sending it again.
     if (follow !== 'off' && sent.conversation)

@@ -176,9 +176,9 @@ export const chats = defineMethods({
     http: 'POST /api/v1/chats',
     summary: 'Creates a group and invites its members.',
     reads: 'library',
-    input: z.strictObject({ name: label, members: z.array(who).max(chatLimits.members - 1) }),
+    input: z.strictObject({ name: label, members: z.array(who).max(chatLimits.members - 1), key: retryKey }),
     output: chat,
-    errors: ['profile-needed', 'not-found', 'peer-unreachable', 'network-off'],
+    errors: ['already-there', 'profile-needed', 'not-found', 'peer-unreachable', 'network-off'],
   },
   'chats.get': {
     ...read,

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { actorId, person, who } from '../../social/person.ts'
 import { circleActions, circleId, circleRoles, circleVisibility } from '../../social/policy.ts'
-import { count, cursor, label, limitOf, nothing, pageOf, time } from '../fields.ts'
+import { count, cursor, label, limitOf, nothing, pageOf, retryKey, time } from '../fields.ts'
 import { notificationLevel } from './notifications.ts'
 
 export const DEFAULT_ROTATE_DAYS = 30
@@ -80,7 +80,7 @@ export const circles = defineMethods({
     callers: 'session',
     capability: 'share',
     reads: 'nothing',
-    input: z.strictObject({ ...optionalSettings, name: label }),
+    input: z.strictObject({ ...optionalSettings, name: label, key: retryKey }),
     output: circleDetail,
     errors: ['already-there', 'conflict'],
   },

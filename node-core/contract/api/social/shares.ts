@@ -6,7 +6,20 @@ import { person, who } from '../../social/person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../../social/policy.ts'
 import { highlight, postContent, postId, postLimits } from '../../social/post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
-import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
+import {
+  blobId,
+  conversationId,
+  count,
+  cursor,
+  limitOf,
+  messageId,
+  nothing,
+  pageOf,
+  retryKey,
+  targetId,
+  time,
+  unitId,
+} from '../fields.ts'
 import { modelWait } from '../models.ts'
 import { shareDelivery } from './delivery.ts'
 import { digest, type SharePreview, sharePreview, stakeholderReason } from './share-preview.ts'
@@ -279,9 +292,9 @@ export const shares = defineMethods({
     callers: 'session',
     capability: 'share',
     reads: 'library',
-    input: z.strictObject({ ...shareInput, draft: z.boolean().optional() }),
+    input: z.strictObject({ ...shareInput, draft: z.boolean().optional(), key: retryKey }),
     output: share,
-    errors: ['not-found', 'conflict', 'too-large', 'names-unread'],
+    errors: ['not-found', 'already-there', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.list': {
     http: 'GET /api/v1/shares',

@@ -111,7 +111,7 @@ export const webLinks = defineMethods({
     summary: 'Answers a share’s guests. Everyone with the link can read the answer.',
     input: z.strictObject({ share: postId, text: guestDraft.shape.text, key: retryKey }),
     output: guestReply,
-    errors: ['not-found', 'link-not-ready', 'link-thread-full', ...hostErrors],
+    errors: ['not-found', 'already-there', 'link-not-ready', 'link-thread-full', ...hostErrors],
   },
   'web-links.open': {
     ...access,
