@@ -15,8 +15,15 @@ export const Notice = ({ kind = 'note', children }: { kind?: 'note' | 'warning' 
 
 export { ErrorSubject, errorText }
 
+interface ErrorProps {
+  error: unknown
+  again?: () => void
+  /** Replaces the error's usual words, where they would mislead. */
+  words?: string | false | undefined
+}
+
 /** An inline error with an optional retry button. Without an error, it shows nothing. */
-export function ErrorNotice({ error, again }: { error: unknown; again?: () => void }) {
+export function ErrorNotice({ error, again, words: own }: ErrorProps) {
   const text = useText()
   const subject = useContext(ErrorSubject)
   const isAway = useIsAway()
@@ -28,7 +35,7 @@ export function ErrorNotice({ error, again }: { error: unknown; again?: () => vo
         <p role="status">{text('phone.needs-computer')}</p>
       </Notice>
     )
-  const { words, detail } = explain(error, text, subject)
+  const { words, detail } = own ? { words: own, detail: undefined } : explain(error, text, subject)
   return (
     <Notice kind="danger">
       <p>{words}</p>

@@ -2,11 +2,10 @@ import { agents } from '../../node-core/contract/api/library/agents.ts'
 import { tokens } from '../../node-core/contract/api/tokens.ts'
 import { type Reader, readersOf } from '../../node-core/contract/library/readers.ts'
 import { useClock } from '../app/clock.tsx'
-import { useRead, useReload } from './api.ts'
+import { useRead } from './api.ts'
 
 export const useAgentSetups = () => useRead(agents['agents.list'], {}, { fresh: true })
 export const useSetupPlan = () => useRead(agents['agents.plan'], {}, { fresh: true })
-export const useAgentsChanged = () => useReload('agents', 'watched-folders')
 
 /** Who can read the library. Undefined while loading, and empty for a user who may not know, such as a paired phone. */
 export function useReaders({ fresh = false } = {}): { readers: Reader[] | undefined } {

@@ -63,6 +63,7 @@ export function useRead<M extends Method>(
   }, [watched, live, queries])
   return useQuery({
     ...options,
+    meta: { ...options.meta, isUntracked: Boolean(enabled && (watch || fresh) && method.shows?.length === 0) },
     enabled,
     refetchOnMount: watch || fresh ? 'always' : true,
   })

@@ -4,7 +4,11 @@ import { isOutdated, joinSubjects, occursIn, type Shows, type Subject } from '..
 
 declare module '@tanstack/react-query' {
   interface Register {
-    queryMeta: { shows?: Shows | undefined }
+    queryMeta: {
+      shows?: Shows | undefined
+      /** No notice says when its state changes, so it is read again after each write. */
+      isUntracked?: boolean
+    }
   }
 }
 
@@ -55,7 +59,7 @@ interface Reloader {
   changed(subjects: readonly Subject[]): void
   /** How many notices have named a subject. */
   readonly notices: number
-  /** Reloads `subjects` and all that the notices have named, without delay. Resolves once the screen shows the results. */
+  /** Reloads `subjects`, all that the notices have named and the untracked queries, without delay. Resolves once the screen shows the results. */
   reload(subjects: readonly Subject[]): Promise<void>
 }
 
@@ -71,7 +75,14 @@ function createReloader(queries: QueryClient): Reloader {
       for (const one of subjects) void (one.kind === 'library' ? later : soon).add([one])
     },
     async reload(subjects) {
-      await Promise.all([soon.add(joinSubjects(later.take(), subjects)), later.running()])
+      const untracked = queries.invalidateQueries({
+        predicate: ({ observers }) => observers.some(({ options }) => options.meta?.isUntracked),
+      })
+      await Promise.all([
+        soon.add(joinSubjects(later.take(), subjects)),
+        later.running(),
+        Promise.race([untracked, wait(MAX_RELOAD_WAIT_MS)]),
+      ])
       // A query tells its components of a result in a task of its own.
       await wait(0)
     },

@@ -1,7 +1,8 @@
-import { useQueryClient } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { connectors } from '../../node-core/contract/api/connectors.ts'
-import { keyOf, useRead, useWrite } from './api.ts'
+import { useClient } from '../app/client-context.tsx'
+import { keyOf, readOptions, useRead } from './api.ts'
 import { useTunnel } from './web-address.ts'
 
 export const useConnectors = () => useRead(connectors['connectors.status'], {}, { watch: true })
@@ -14,13 +15,5 @@ export function useConnectorAddress() {
   useEffect(() => {
     if (stage) void queries.invalidateQueries({ queryKey: keyOf(connectors['connectors.address']) })
   }, [stage, queries])
-  return useRead(connectors['connectors.address'], {}, { fresh: true })
-}
-
-/** For the methods that change the status. */
-export function useChangeConnectors<Name extends 'connectors.answer' | 'connectors.open' | 'connectors.turn-off'>(name: Name) {
-  const queries = useQueryClient()
-  return useWrite(connectors[name], {
-    onSuccess: (status) => void queries.setQueriesData<unknown>({ queryKey: keyOf(connectors['connectors.status']) }, status),
-  })
+  return useQuery({ ...readOptions(useClient(), connectors['connectors.address'], {}), refetchOnMount: 'always' })
 }

@@ -1,8 +1,6 @@
-import { useQueryClient } from '@tanstack/react-query'
 import { store } from '../../node-core/contract/api/store.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useWrite } from './api.ts'
 import { useTask } from './task.ts'
 
 type Problem = { where: string; what: string }
@@ -23,10 +21,4 @@ export function useMaintenance(kind: 'verify' | 'rebuild') {
       throw new VivimError('unavailable')
     })
   return { ...task, start }
-}
-
-/** Corrects future timestamps caused by a wrong system clock. */
-export function useRedate() {
-  const queries = useQueryClient()
-  return useWrite(store['doctor.redate'], { onSuccess: () => queries.invalidateQueries() })
 }

@@ -2,15 +2,12 @@ import { useEffect, useRef, useState } from 'react'
 import { nodes, type OtherNode, type RevokedChanges } from '../../node-core/contract/api/nodes.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems, useReload, useWrite } from './api.ts'
+import { useItems } from './api.ts'
 
 export type { OtherNode }
 
 /** Nodes that this one syncs with. */
 export const useOtherNodes = () => useItems(nodes['nodes.list'], { watch: true })
-
-export const useSyncNode = () => useWrite(nodes['nodes.sync'], { onSettled: useReload('nodes') })
-export const useRemoveNode = () => useWrite(nodes['nodes.remove'], { onSettled: useReload('nodes') })
 
 /** A request to pair with another node. */
 export interface NodeRequest {
@@ -36,7 +33,6 @@ export type AddNodeState =
 /** Runs the add-node flow. Unmounting aborts it. */
 export function useAddNode() {
   const { listen } = useClient()
-  const reload = useReload('nodes')
   const [adding, setAdding] = useState<AddNodeState>({ step: 'form' })
   const stop = useRef<AbortController>(undefined)
   useEffect(() => () => stop.current?.abort(), [])
@@ -49,11 +45,7 @@ export function useAddNode() {
     setAdding({ step: 'asking' })
     try {
       for await (const { event, data } of listen(nodes['nodes.add'], request, signal)) {
-        if (event === 'done') {
-          setAdding({ step: 'done', node: data })
-          await reload()
-          return
-        }
+        if (event === 'done') return setAdding({ step: 'done', node: data })
         if (event === 'confirm') {
           setAdding({ step: 'confirm', number: data.fingerprint })
           continue

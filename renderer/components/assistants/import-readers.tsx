@@ -2,7 +2,7 @@ import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { usePrivateImports } from '../../app/uploads/uploads-context.tsx'
 import { useReaders } from '../../queries/agents.ts'
-import { Option } from '../../screens/pair/option.tsx'
+import { Switch } from '../forms/switch.tsx'
 import css from './assistants.module.css'
 import { WhoReads } from './who-reads.tsx'
 
@@ -16,7 +16,7 @@ export function ImportReaders({ withLink = true }: { withLink?: boolean }) {
     <section className={css.readers} aria-label={text('readers.import')}>
       <WhoReads readers={readers} />
       {withLink && <Link href="/settings/api">{text('readers.change')}</Link>}
-      <Option
+      <Switch
         label={text('readers.import.private')}
         more={text('readers.import.private.more')}
         checked={isPrivate}

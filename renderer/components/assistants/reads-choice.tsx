@@ -1,6 +1,6 @@
 import type { AssistantReads } from '../../../node-core/contract/api/fields.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Choice } from '../../screens/settings/choice.tsx'
+import { Choice } from '../forms/choice.tsx'
 
 const choices = ['sessions', 'all'] as const
 
@@ -12,5 +12,5 @@ export function ReadsChoice(props: { value: AssistantReads; change: (value: Assi
     label: text(`readers.choice.${value}`),
     more: text(`readers.choice.${value}.more`),
   }))
-  return <Choice name={text('readers.choice')} options={options} {...props} />
+  return <Choice label={text('readers.choice')} options={options} {...props} />
 }

@@ -1,10 +1,7 @@
-import { useId, useState } from 'react'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../button.tsx'
-import { ErrorNotice } from '../notice.tsx'
-import fields from './fields.module.css'
-import css from './folder-field.module.css'
+import { ActionButton } from './action-button.tsx'
+import { Field } from './fields.tsx'
 
 interface FolderFieldProps {
   readonly label: string
@@ -17,31 +14,27 @@ interface FolderFieldProps {
 export function FolderField({ label, hint, value, change }: FolderFieldProps) {
   const text = useText()
   const host = useHost()
-  const field = useId()
-  const more = useId()
-  const [error, setError] = useState<unknown>()
-  const choose = () => host.call('folders.choose', undefined).then(({ path }) => path !== null && change(path), setError)
   return (
     <>
-      <label htmlFor={field}>{label}</label>
-      <div className={css.folder}>
-        <input
-          id={field}
-          className={fields.field}
-          data-exact
-          dir="ltr"
-          autoComplete="off"
-          spellCheck={false}
-          aria-describedby={more}
-          value={value}
-          onChange={({ target }) => change(target.value)}
-        />
-        {host.offers('folders.choose') && <Button onClick={choose}>{text('imports.choose.folder')}</Button>}
-      </div>
-      <p id={more} className={css.hint}>
-        {hint}
-      </p>
-      {error !== undefined && <ErrorNotice error={error} />}
+      <Field
+        label={label}
+        more={hint}
+        data-exact
+        dir="ltr"
+        spellCheck={false}
+        value={value}
+        onChange={({ target }) => change(target.value)}
+      />
+      {host.offers('folders.choose') && (
+        <div>
+          <ActionButton
+            label={text('imports.choose.folder')}
+            action={() => host.call('folders.choose', undefined)}
+            reload={false}
+            done={({ path }) => path !== null && change(path)}
+          />
+        </div>
+      )}
     </>
   )
 }

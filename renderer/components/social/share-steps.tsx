@@ -3,7 +3,7 @@ import type { ShareSource } from '../../../node-core/contract/api/social/shares.
 import { useText } from '../../app/language/language.tsx'
 import type { Preferences } from '../../app/preferences.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { Choice } from '../../screens/settings/choice.tsx'
+import { Choice } from '../forms/choice.tsx'
 
 type Level = Preferences['sharedSteps']
 
@@ -26,7 +26,7 @@ export function ShareSteps({
   const [, remember] = usePreference()
   return (
     <Choice<Level>
-      name={text('social.steps')}
+      label={text('social.steps')}
       value={!source.include?.includes('tools') ? 'none' : source.toolOutput === false ? 'calls' : 'output'}
       change={(level) => {
         remember({ sharedSteps: level })

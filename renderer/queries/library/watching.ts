@@ -6,7 +6,7 @@ export type { FolderSuggestion, WatchedFolder }
 export const useWatchedFolders = () => useItems(watching['watching.list'], { watch: true })
 
 /** Folders of the node's machine that could be watched. */
-export const useFolderSuggestions = () => useItems(watching['watching.suggest'])
+export const useFolderSuggestions = () => useItems(watching['watching.suggest'], { fresh: true })
 
 export const useWatch = () => useWrite(watching['watching.set'], { onSettled: useReload('watched-folders') })
 export const useUnwatch = () => useWrite(watching['watching.remove'], { onSettled: useReload('watched-folders') })

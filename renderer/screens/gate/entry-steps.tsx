@@ -6,8 +6,9 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { useWrite } from '../../queries/write.ts'
 import css from './hosted-entry.module.css'
 
 /** Keeps secrets away from spell checkers and form history. */
@@ -39,40 +40,20 @@ export function Step(props: {
   children: ReactNode
 }) {
   const text = useText()
-  const [busy, setBusy] = useState(false)
-  const [error, setError] = useState<unknown>()
-  const send = (form: HTMLFormElement): void => {
-    setBusy(true)
-    setError(undefined)
-    props
-      .action(new FormData(form))
-      .catch(setError)
-      .finally(() => setBusy(false))
-  }
+  const { run, isPending, error } = useWrite((_, form: FormData) => props.action(form))
   return (
     <>
       <h1 ref={focus} tabIndex={-1} className={css.title}>
         {props.title}
       </h1>
       <p>{props.lead}</p>
-      <form
-        className={css.form}
-        onSubmit={handleSubmit((event) => {
-          if (!busy) send(event.currentTarget)
-        })}
-      >
+      <PlainForm className={css.form} busy={isPending} onSubmit={(form) => run(new FormData(form))}>
         {props.children}
-        {isVivimError(error, 'not-found') ? (
-          <Notice kind="danger">
-            <p>{text('hosting.sign-in.unknown')}</p>
-          </Notice>
-        ) : (
-          error !== undefined && <ErrorNotice error={error} />
-        )}
-        <Button kind="primary" type="submit" aria-busy={busy}>
+        <ErrorNotice error={error} words={isVivimError(error, 'not-found') && text('hosting.sign-in.unknown')} />
+        <Button kind="primary" type="submit" aria-busy={isPending}>
           {props.submit}
         </Button>
-      </form>
+      </PlainForm>
     </>
   )
 }

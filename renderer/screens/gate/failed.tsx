@@ -1,6 +1,6 @@
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { errorText } from '../../components/notice.tsx'
+import { errorText } from '../../components/errors.ts'
 import { Gate } from './gate.tsx'
 
 /** Shows an error that occurred before sign-in. */

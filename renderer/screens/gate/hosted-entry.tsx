@@ -6,7 +6,8 @@ import { useRandom } from '../../app/random-context.tsx'
 import type { Session } from '../../app/session/session.ts'
 import { requestJson } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
+import { InputError } from '../../components/errors.ts'
+import { Field, TextArea } from '../../components/forms/fields.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PhraseWords, Step, secret, useNewPhrase } from './entry-steps.tsx'
 import { Gate } from './gate.tsx'
@@ -40,10 +41,7 @@ export default function HostedEntry({ session, code, otherWays }: Props) {
           submit={text('hosting.sign-in')}
           action={recover}
         >
-          <label>
-            {text('hosting.phrase')}
-            <textarea className={fields.field} name="phrase" rows={6} maxLength={500} {...secret} />
-          </label>
+          <TextArea label={text('hosting.phrase')} name="phrase" rows={6} limit={500} {...secret} />
         </Step>
       )}
       <div className={css.others}>
@@ -63,7 +61,6 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
   // One word from each third of the phrase.
   const [asked] = useState(() => [...random(3)].map((byte, third) => third * 8 + (byte % 8)))
   const [written, setWritten] = useState(false)
-  const [mistyped, setMistyped] = useState(false)
 
   async function create(form: FormData): Promise<void> {
     const wrong = asked.some(
@@ -72,8 +69,7 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
           .trim()
           .toLowerCase() !== words[index],
     )
-    setMistyped(wrong)
-    if (wrong) return
+    if (wrong) throw new InputError(text('hosting.check.wrong'))
     await enter(session, await signUp(session.pairing.fetch, { code: String(form.get('code')), phrase: words.join(' ') }))
   }
 
@@ -101,20 +97,9 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
       action={create}
     >
       {asked.map((index) => (
-        <label key={index}>
-          {text('hosting.check.word', { position: index + 1 })}
-          <input className={fields.field} name={`word-${index}`} {...secret} />
-        </label>
+        <Field key={index} label={text('hosting.check.word', { position: index + 1 })} name={`word-${index}`} {...secret} />
       ))}
-      <label>
-        {text('hosting.code')}
-        <input className={fields.field} data-exact name="code" defaultValue={code} maxLength={100} {...secret} />
-      </label>
-      {mistyped && (
-        <Notice kind="danger">
-          <p>{text('hosting.check.wrong')}</p>
-        </Notice>
-      )}
+      <Field label={text('hosting.code')} data-exact name="code" defaultValue={code} limit={100} {...secret} />
       <Button kind="quiet" onClick={() => setWritten(false)}>
         {text('hosting.check.show')}
       </Button>

@@ -10,11 +10,11 @@ import { isPhone } from '../../app/session/location.ts'
 import type { Session } from '../../app/session/session.ts'
 import { requestJson } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
+import { Field, TextArea } from '../../components/forms/fields.tsx'
 import { MAX_SHEET_LENGTH, SheetFile } from '../../components/forms/sheet-file.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
-import { Option } from '../pair/option.tsx'
 import { PhraseWords, Step, secret, useNewPhrase } from './entry-steps.tsx'
 import { Gate } from './gate.tsx'
 import css from './hosted-entry.module.css'
@@ -76,10 +76,7 @@ function Join({ session, code }: { session: Session; code: string }) {
           setName(String(form.get('name')).trim())
         }}
       >
-        <label>
-          {text('social.profile.name')}
-          <input className={fields.field} name="name" required pattern=".*\S.*" maxLength={MAX_NAME_LENGTH} dir="auto" />
-        </label>
+        <Field label={text('social.profile.name')} name="name" required limit={MAX_NAME_LENGTH} />
         <Notice kind="warning">
           <p>{text('household.owner-reads')}</p>
         </Notice>
@@ -107,7 +104,10 @@ function SignIn({ session, isRestored }: Pick<Props, 'session' | 'isRestored'>) 
   const field = useRef<HTMLTextAreaElement>(null)
   const [isLost, setIsLost] = useState(false)
   function read(words: string): void {
-    if (field.current) field.current.value = words
+    if (!field.current) return
+    field.current.value = words
+    // The field checks itself on input.
+    field.current.dispatchEvent(new Event('input', { bubbles: true }))
   }
   async function signIn(form: FormData): Promise<void> {
     const phrase = phraseOnSheet(String(form.get('phrase')))
@@ -121,12 +121,9 @@ function SignIn({ session, isRestored }: Pick<Props, 'session' | 'isRestored'>) 
       action={signIn}
     >
       <SheetFile read={read} />
-      <label>
-        {text('hosting.phrase')}
-        <textarea ref={field} className={fields.field} name="phrase" rows={4} maxLength={MAX_SHEET_LENGTH} {...secret} />
-      </label>
+      <TextArea ref={field} label={text('hosting.phrase')} name="phrase" rows={4} limit={MAX_SHEET_LENGTH} {...secret} />
       {isPhone(navigator.userAgent) && (
-        <Option label={text('household.lost')} more={text('household.lost.more')} checked={isLost} change={setIsLost} />
+        <Switch label={text('household.lost')} more={text('household.lost.more')} checked={isLost} change={setIsLost} />
       )}
     </Step>
   )

@@ -1,12 +1,12 @@
 /** Desktop screens for when the app is locked or its keys are unavailable. */
 
-import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
 import { isDamaged, isKeyFileCorrupt, type KeysState } from '../../../node-core/contract/desktop/shell-keys.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
-import { errorText } from '../../components/notice.tsx'
+import { errorText } from '../../components/errors.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { Gate } from '../gate/gate.tsx'
 import { UpdatesPart } from '../settings/desktop/updates.tsx'
 import { ChooseKeyStorage } from './choose-key-storage.tsx'
@@ -16,7 +16,6 @@ import { PassphraseForm } from './passphrase-form.tsx'
 import { Recover } from './recover.tsx'
 import { Restore } from './restore.tsx'
 import { RestoreForm } from './restore-form.tsx'
-import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** Every state in which the library is not shown. */
 type Closed = Exclude<KeysState, { is: 'open' | 'opening' }>
@@ -31,7 +30,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
         <Gate>
           <h1>{text('locked.everything')}</h1>
           <p>{text('locked.everything.text')}</p>
-          <ActionButton label={text('locked.everything.start')} act={() => host.call('locks.unlock', {})} />
+          <ActionButton label={text('locked.everything.start')} kind="primary" action={() => host.call('locks.unlock', {})} />
         </Gate>
       )
     case 'passphrase':
@@ -42,7 +41,7 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
           <PassphraseForm
             label={text('locked.passphrase.open')}
             wrong={state.wrong}
-            give={(passphrase) => host.call('keys.passphrase', { passphrase })}
+            give={(_, passphrase) => host.call('keys.passphrase', { passphrase })}
           />
           <Recover host={host} title="locked.passphrase.forgotten" passphrase />
         </Gate>
@@ -101,30 +100,17 @@ export default function Locked({ state, host }: { state: Closed; host: Host }) {
 function RestoreOption({ host }: { host: Host }) {
   const text = useText()
   return (
-    <DisclosureProvider>
-      <Disclosure className={css.more}>{text('restore.title')}</Disclosure>
-      <DisclosureContent className={css.content}>
+    <div className={css.content}>
+      <Disclosure title={text('restore.title')}>
         <RestoreForm host={host} lead={text('restore.damaged')} />
-      </DisclosureContent>
-    </DisclosureProvider>
+      </Disclosure>
+    </div>
   )
 }
 
 const RetryButton = ({ host }: { host: Host }) => {
   const text = useText()
-  return <ActionButton label={text('app.again')} act={() => host.call('keys.again', undefined)} />
-}
-
-function ActionButton({ label, act }: { label: string; act: () => Promise<unknown> }) {
-  const [run, pending, error] = useAsyncAction()
-  return (
-    <>
-      <ActionError error={error} />
-      <Button kind="primary" disabled={pending} onClick={() => run(act)}>
-        {label}
-      </Button>
-    </>
-  )
+  return <ActionButton label={text('app.again')} kind="primary" action={() => host.call('keys.again', undefined)} />
 }
 
 function WindowsLocked({ state, host }: { state: Extract<KeysState, { is: 'locked' }>; host: Host }) {
@@ -138,11 +124,11 @@ function WindowsLocked({ state, host }: { state: Extract<KeysState, { is: 'locke
         <PassphraseForm
           label={text('locked.unlock')}
           wrong={false}
-          give={(passphrase) => host.call('locks.unlock', { passphrase })}
+          give={(_, passphrase) => host.call('locks.unlock', { passphrase })}
         />
       ) : (
         <>
-          <ActionButton label={text('locked.unlock')} act={() => host.call('locks.unlock', {})} />
+          <ActionButton label={text('locked.unlock')} kind="primary" action={() => host.call('locks.unlock', {})} />
           <div className={css.soft}>{text(`locked.how.${how}`)}</div>
         </>
       )}

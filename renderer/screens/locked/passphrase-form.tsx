@@ -1,12 +1,14 @@
-import { useId, useState } from 'react'
+import type { ComponentProps } from 'react'
+import { useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { Notice } from '../../components/notice.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
+import type { Work } from '../../queries/write.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './locked.module.css'
-import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 /** Minimum passphrase length in characters. */
 const minPassphraseLength = 8
@@ -15,42 +17,41 @@ const minPassphraseLength = 8
 export function PassphraseForm(props: {
   label: string
   wrong: boolean
-  give: (passphrase: string) => Promise<unknown>
+  give: Work<string, unknown>
   /** Shows a cancel button if set. */
   cancel?: () => void
 }) {
   const text = useText()
-  const field = useId()
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAsyncAction()
-  const give = handleSubmit(() => {
+  const give = useWrite(props.give)
+  function submit(): void {
     setTyped('')
-    run(() => props.give(typed))
-  })
+    void give.run(typed)
+  }
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={give}>
-      {props.wrong && !pending && (
-        <Notice kind="danger">
-          <p>{text('error.keychain-wrong-passphrase')}</p>
-        </Notice>
-      )}
-      <ActionError error={error} />
-      <label htmlFor={field}>{text('locked.passphrase.field')}</label>
-      <PasswordInput id={field} value={typed} change={setTyped} autoComplete="current-password" focus />
-      <Actions>
-        <Button type="submit" kind="primary" disabled={pending || typed === ''}>
-          {props.label}
-        </Button>
-        {props.cancel && <Button onClick={props.cancel}>{text('app.cancel')}</Button>}
-      </Actions>
-    </form>
+    <div className={css.form}>
+      <PlainForm busy={give.isPending || typed === ''} onSubmit={submit}>
+        {props.wrong && !give.isPending && (
+          <Notice kind="danger">
+            <p>{text('error.keychain-wrong-passphrase')}</p>
+          </Notice>
+        )}
+        <ErrorNotice error={give.error} />
+        <PasswordField label={text('locked.passphrase.field')} value={typed} change={setTyped} ref={focus} />
+        <Actions>
+          <Button type="submit" kind="primary" disabled={give.isPending || typed === ''}>
+            {props.label}
+          </Button>
+          {props.cancel && <Button onClick={props.cancel}>{text('app.cancel')}</Button>}
+        </Actions>
+      </PlainForm>
+    </div>
   )
 }
 
 /** Two fields for a new passphrase. */
 export function NewPassphrase({ value, change }: { value: NewSecret; change: (value: NewSecret) => void }) {
   const text = useText()
-  const [first, second] = [useId(), useId()]
   const { next, again } = value
   const problem =
     next !== '' && [...next].length < minPassphraseLength
@@ -60,11 +61,14 @@ export function NewPassphrase({ value, change }: { value: NewSecret; change: (va
         : undefined
   return (
     <>
-      <label htmlFor={first}>{text('locked.new.field')}</label>
-      <PasswordInput id={first} value={next} change={(typed) => change({ ...value, next: typed })} autoComplete="new-password" />
-      <label htmlFor={second}>{text('locked.new.again')}</label>
-      <PasswordInput
-        id={second}
+      <PasswordField
+        label={text('locked.new.field')}
+        value={next}
+        change={(typed) => change({ ...value, next: typed })}
+        autoComplete="new-password"
+      />
+      <PasswordField
+        label={text('locked.new.again')}
         value={again}
         change={(typed) => change({ ...value, again: typed })}
         autoComplete="new-password"
@@ -82,28 +86,15 @@ export interface NewSecret {
 export const noSecret: NewSecret = { next: '', again: '' }
 export const isUsable = ({ next, again }: NewSecret): boolean => [...next].length >= minPassphraseLength && next === again
 
-/** A password input. */
-export function PasswordInput(props: {
-  id: string
-  value: string
-  change: (value: string) => void
-  autoComplete: 'current-password' | 'new-password'
-  focus?: boolean
-}) {
-  return (
-    <input
-      id={props.id}
-      className={fields.field}
-      type="password"
-      value={props.value}
-      maxLength={1024}
-      autoComplete={props.autoComplete}
-      dir="auto"
-      ref={props.focus ? focus : undefined}
-      onChange={({ target }) => props.change(target.value)}
-    />
-  )
-}
+export const PasswordField = ({ change, ...field }: ComponentProps<typeof Field> & { change(value: string): void }) => (
+  <Field
+    type="password"
+    limit={1024}
+    autoComplete="current-password"
+    onChange={({ target }) => change(target.value)}
+    {...field}
+  />
+)
 
 /** Autofocus, since this is the screen's only task. */
 const focus = (field: HTMLInputElement | null) => field?.focus()

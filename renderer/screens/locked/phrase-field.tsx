@@ -1,34 +1,21 @@
-import { useId } from 'react'
 import { phraseOnSheet } from '../../../node-core/contract/recovery-sheet.ts'
 import { useText } from '../../app/language/language.tsx'
-import fields from '../../components/forms/fields.module.css'
-import css from './locked.module.css'
+import { TextArea } from '../../components/forms/fields.tsx'
 
 /** The recovery phrase input. */
 export function PhraseField(props: { value: string; change: (typed: string) => void; focus?: boolean }) {
   const text = useText()
-  const [field, count] = [useId(), useId()]
   return (
-    <>
-      <label htmlFor={field}>{text('locked.recover.field')}</label>
-      <textarea
-        id={field}
-        className={`${fields.field} ${css.words}`}
-        rows={4}
-        value={props.value}
-        maxLength={5000}
-        autoComplete="off"
-        autoCapitalize="none"
-        spellCheck={false}
-        dir="auto"
-        aria-describedby={count}
-        ref={props.focus ? focus : undefined}
-        onChange={({ target }) => props.change(typedOrSheet(target.value))}
-      />
-      <small id={count} className={css.soft}>
-        {text('restore.words.count', { count: wordsIn(props.value).length })}
-      </small>
-    </>
+    <TextArea
+      label={text('locked.recover.field')}
+      more={text('restore.words.count', { count: wordsIn(props.value).length })}
+      rows={4}
+      value={props.value}
+      autoCapitalize="none"
+      spellCheck={false}
+      ref={props.focus ? focus : undefined}
+      onChange={({ target }) => props.change(typedOrSheet(target.value))}
+    />
   )
 }
 

@@ -1,33 +1,36 @@
 import { useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { Actions, HelpText } from '../../components/parts.tsx'
+import type { FormProps } from '../../components/forms/form.tsx'
+import { Form } from '../../components/forms/form.tsx'
+import { HelpText } from '../../components/parts.tsx'
+import type { Work } from '../../queries/write.ts'
 import css from './locked.module.css'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
-import { ActionError, useAsyncAction } from './use-async-action.tsx'
+
+interface Props<Answer> extends Pick<FormProps<Answer>, 'confirm' | 'done'> {
+  action: string
+  give: Work<string, Answer>
+  close(): void
+}
 
 /** A recovery phrase form. Keeps the input on error so typos can be fixed. */
-export function PhraseForm(props: { action: string; give: (phrase: string) => Promise<unknown>; close: () => void }) {
+export function PhraseForm<Answer>({ action, give, close, ...options }: Props<Answer>) {
   const text = useText()
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAsyncAction()
   const phrase = parseRecoveryPhrase(typed)
-  const give = handleSubmit(() => {
-    if (phrase !== undefined) run(() => props.give(phrase))
-  })
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={give}>
-      <HelpText>{text('settings.keys.words.app.back')}</HelpText>
-      <ActionError error={error} />
-      <PhraseField value={typed} change={setTyped} focus />
-      <Actions>
-        <Button type="submit" kind="primary" disabled={pending || phrase === undefined}>
-          {props.action}
-        </Button>
-        <Button onClick={props.close}>{text('app.cancel')}</Button>
-      </Actions>
-    </form>
+    <div className={css.form}>
+      <Form
+        submit={action}
+        disabled={!phrase}
+        action={(call) => give(call, phrase ?? '')}
+        buttons={<Button onClick={close}>{text('app.cancel')}</Button>}
+        {...options}
+      >
+        <HelpText>{text('settings.keys.words.app.back')}</HelpText>
+        <PhraseField value={typed} change={setTyped} focus />
+      </Form>
+    </div>
   )
 }

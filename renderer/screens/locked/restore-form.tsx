@@ -1,18 +1,16 @@
 import { useState } from 'react'
 import type { ShellInput } from '../../../node-core/contract/desktop/shell.ts'
-import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { Notice } from '../../components/notice.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
-import { Choice } from '../settings/choice.tsx'
+import { useWrite } from '../../queries/write.ts'
 import locked from './locked.module.css'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
-import css from './restore-form.module.css'
-import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 type From = ShellInput<'restore.begin'>['from']
 
@@ -21,28 +19,22 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
   const text = useText()
   const [besides, setBesides] = useState<'backup' | 'words'>('backup')
   const [typed, setTyped] = useState('')
-  const [run, pending, error] = useAsyncAction()
-  const phrase = parseRecoveryPhrase(typed)
-  const begin = (from: From) => {
-    if (phrase === undefined) return
-    run(async () => {
-      try {
-        await host.call('restore.begin', { phrase, from })
-      } catch (error) {
-        // Cancelling is not an error.
-        if (!isVivimError(error, 'cancelled')) throw error
-      }
-    })
-  }
-  const submit = handleSubmit(() => begin(besides === 'words' ? 'words' : 'file'))
-  const disabled = pending || phrase === undefined
+  const phrase = parseRecoveryPhrase(typed) ?? ''
+  const {
+    run: begin,
+    isPending,
+    error,
+  } = useWrite((_, from: From) => host.call('restore.begin', { phrase, from }).catch(ignoreErrors('cancelled')), {
+    reload: false,
+  })
+  const disabled = isPending || !phrase
   return (
-    <form className={`${fields.form} ${locked.form}`} onSubmit={submit}>
-      {lead && <HelpText>{lead}</HelpText>}
-      <PhraseField value={typed} change={setTyped} />
-      <div className={css.besides}>
+    <div className={locked.form}>
+      <PlainForm busy={disabled} onSubmit={() => begin(besides === 'words' ? 'words' : 'file')}>
+        {lead && <HelpText>{lead}</HelpText>}
+        <PhraseField value={typed} change={setTyped} />
         <Choice
-          name={text('restore.from')}
+          label={text('restore.from')}
           value={besides}
           change={setBesides}
           options={(['backup', 'words'] as const).map((value) => ({
@@ -51,24 +43,18 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
             more: text(`restore.from.${value}.more`),
           }))}
         />
-      </div>
-      {isVivimError(error, 'already-there') ? (
-        <Notice kind="danger">
-          <p>{text('restore.already')}</p>
-        </Notice>
-      ) : (
-        <ActionError error={error} />
-      )}
-      <Actions>
-        <Button type="submit" kind="primary" disabled={disabled}>
-          {text(besides === 'words' ? 'restore.words' : 'restore.file')}
-        </Button>
-        {besides === 'backup' && (
-          <Button disabled={disabled} onClick={() => begin('folder')}>
-            {text('restore.folder')}
+        <ErrorNotice error={error} words={isVivimError(error, 'already-there') && text('restore.already')} />
+        <Actions>
+          <Button type="submit" kind="primary" disabled={disabled}>
+            {text(besides === 'words' ? 'restore.words' : 'restore.file')}
           </Button>
-        )}
-      </Actions>
-    </form>
+          {besides === 'backup' && (
+            <Button disabled={disabled} onClick={() => begin('folder')}>
+              {text('restore.folder')}
+            </Button>
+          )}
+        </Actions>
+      </PlainForm>
+    </div>
   )
 }

@@ -9,12 +9,13 @@ import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { onlyKnown } from '../../app/shell/known-devices.ts'
 import { Button } from '../../components/button.tsx'
+import { errorText } from '../../components/errors.ts'
 import { formatBytes } from '../../components/format/bytes.ts'
-import { errorText } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import { Progress } from '../../components/progress.tsx'
+import { useWrite } from '../../queries/write.ts'
 import { Gate } from '../gate/gate.tsx'
-import { ActionError, useAsyncAction } from './use-async-action.tsx'
 
 type RestoreState = Extract<KeysState, { is: 'restoring' | 'restored' | 'not-restored' }>
 
@@ -22,10 +23,10 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
   const text = useText()
   const intl = useIntl()
   const [, go] = useLocation()
-  const [run, pending, error] = useAsyncAction()
-  const cancel = () => run(() => host.call('restore.cancel', undefined))
+  const { run, isPending: pending, error } = useWrite((_, name: 'restore.cancel' | 'restore.seen') => host.call(name, undefined))
+  const cancel = () => void run('restore.cancel')
   const [, change] = usePreference()
-  const seen = () => run(() => host.call('restore.seen', undefined))
+  const seen = () => void run('restore.seen')
   const open = (address: string, devices: readonly Did[]) => () => {
     // The restored account's devices are not new, so do not warn about them.
     change({ devicesKnown: onlyKnown(devices) })
@@ -46,7 +47,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
               <div aria-live="off">
                 {text('restore.progress.size', { done: formatBytes(done, intl), total: formatBytes(total, intl) })}
               </div>
-              <ActionError error={error} />
+              <ErrorNotice error={error} />
               <Button disabled={pending} onClick={cancel}>
                 {text('app.cancel')}
               </Button>
@@ -65,7 +66,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
           <HelpText>
             {text('restore.done.aside')} <bdi dir="ltr">{state.aside}</bdi>
           </HelpText>
-          <ActionError error={error} />
+          <ErrorNotice error={error} />
           <Actions>
             <Button
               kind="primary"
@@ -87,7 +88,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
           <h1>{text('restore.failed')}</h1>
           <p>{errorText(errorOf(state), text)}</p>
           <HelpText>{text('restore.failed.text')}</HelpText>
-          <ActionError error={error} />
+          <ErrorNotice error={error} />
           <Button kind="primary" disabled={pending} onClick={seen}>
             {text('restore.failed.close')}
           </Button>

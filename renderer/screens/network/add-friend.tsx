@@ -9,11 +9,12 @@ import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/socia
 import { findLink } from '../../../node-core/contract/social/links/address.ts'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
-import type { Client } from '../../client.ts'
+import type { Call } from '../../client.ts'
 import { Button, type ButtonProps } from '../../components/button.tsx'
-import { ErrorSubject } from '../../components/notice.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { Form, TextArea } from '../../components/social/controls.tsx'
 import { NeedsProfile } from '../../components/social/profile-form.tsx'
 import css from '../../components/social/social.module.css'
 import { useIsHostedUser } from '../../queries/hosting.ts'
@@ -80,26 +81,24 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
   /** Set while the field holds an invite that was refused as used or expired. */
   const [ask, setAsk] = useState(false)
   const [pasted, setPasted] = useState(invite ?? '')
-  async function accept(call: Client['call']): Promise<void> {
+  /** Resolves to what follows once the dialog has closed, if it is to close. */
+  async function accept(call: Call): Promise<(() => unknown) | undefined> {
     const given = pasted.trim()
     // A link to a share opens first, and then offers the invite inside.
-    if (!findInvite(given) && findLink(given)) {
-      close()
-      return void openInvite(given)
-    }
+    if (!findInvite(given) && findLink(given)) return () => openInvite(given)
     if (findInvite(given) || /\s/.test(given))
-      return show((await call(invites['invites.accept'], { text: given, ...(ask && { ask }) })).id)
+      return void show((await call(invites['invites.accept'], { text: given, ...(ask && { ask }) })).id)
     const { id } = await call(people['people.lookup'], { who: given })
-    close()
-    navigate(`/people?${new URLSearchParams({ id })}`)
+    return () => navigate(`/people?${new URLSearchParams({ id })}`)
   }
-  async function submit(call: Client['call']): Promise<void> {
+  async function submit(call: Call): ReturnType<typeof accept> {
     try {
-      await acceptInvite(call, () => accept(call), asksToConnect)
+      const leave = await acceptInvite(call, () => accept(call), asksToConnect)
       setAsk(false)
       setPasted('')
+      return leave
     } catch (error) {
-      if (offerToConnect && isVivimError(error, 'network-off')) return offerToConnect()
+      if (offerToConnect && isVivimError(error, 'network-off')) return void offerToConnect()
       setAsk(canAskAnyway(error))
       throw error
     }
@@ -111,12 +110,17 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
           kind={invite !== undefined || asksToConnect ? 'primary' : 'plain'}
           submit={text(ask ? 'friends.ask-anyway' : asksToConnect ? 'friends.paste.connect' : 'friends.paste.submit')}
           action={submit}
+          done={(leave) => {
+            if (!leave) return
+            close()
+            leave()
+          }}
         >
           <TextArea
             label={text('friends.paste')}
             name="invite"
             required
-            maxLength={MAX_PASTED_LENGTH}
+            limit={MAX_PASTED_LENGTH}
             value={pasted}
             onChange={({ target }) => {
               setPasted(target.value)

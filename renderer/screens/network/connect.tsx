@@ -1,14 +1,14 @@
-import { useEffect, useRef } from 'react'
 import { mail } from '../../../node-core/contract/api/mail.ts'
 import { type NetworkStatus, network, overInternet } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { Client } from '../../client.ts'
-import { ErrorNotice } from '../../components/notice.tsx'
-import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import css from '../../components/social/social.module.css'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
-import { useAction, useRead } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
 import { MailConsent } from './mail-consent.tsx'
 import { NetworkMode } from './network-mode.tsx'
 
@@ -37,10 +37,10 @@ export function ConnectConsent({ onAccepting = false }: { onAccepting?: boolean 
       <p className={css.soft}>
         {onAccepting && text('welcome.invite.connects')} {text('friends.connect.short')}
       </p>
-      <Fold title={text('friends.connect.details')}>
+      <Disclosure title={text('friends.connect.details')}>
         <p className={css.soft}>{text('friends.connect.privacy')}</p>
         {(!mailboxes?.chosen || mailboxes.enabled) && <MailConsent candidates={mailboxes?.candidates ?? []} mayRefuse />}
-      </Fold>
+      </Disclosure>
     </div>
   )
 }
@@ -73,39 +73,28 @@ export function ConnectOverInternet() {
       {isTrying && !isConnected && mailboxes?.state === 'unused' && <p className={css.soft}>{text('mail.state.unused')}</p>}
       {!isTrying && !isConnected && offer}
       {/* A public address lets friends in, but does not reach those who have none. */}
-      {isConnected && mode === 'off' && <Fold title={text('friends.connect.others')}>{offer}</Fold>}
+      {isConnected && mode === 'off' && <Disclosure title={text('friends.connect.others')}>{offer}</Disclosure>}
     </div>
   )
-}
-
-/** Responds to a click at once, and follows the stored setting when “Connect over the internet” changes it. */
-function Part({ label, isOn, change }: { label: string; isOn: boolean; change: (isOn: boolean) => void }) {
-  const input = useRef<HTMLInputElement>(null)
-  useEffect(() => {
-    if (input.current) input.current.checked = isOn
-  }, [isOn])
-  return <Checkbox ref={input} label={label} defaultChecked={isOn} onChange={({ target }) => change(target.checked)} />
 }
 
 /** The settings that “Connect over the internet” chooses, one by one. */
 export function NetworkChoices() {
   const text = useText()
   const { data: status } = useNetworkStatus()
-  const { mutate, error } = useAction()
   if (useIsHostedUser() || !status || status.torOnly) return null
   return (
-    <Fold title={text('friends.advanced')} isSet={hasOwnChoices(status)}>
+    <Disclosure title={text('friends.advanced')} isSet={hasOwnChoices(status)}>
       <NetworkMode />
       {status.mode === 'internet' &&
         parts.map((part) => (
-          <Part
+          <Switch
             key={part}
             label={text(`friends.part.${part}`)}
-            isOn={status[part]}
-            change={(checked) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
+            checked={status[part]}
+            save={(call, on) => call(network['network.configure'], { [part]: on })}
           />
         ))}
-      {error && <ErrorNotice error={error} />}
-    </Fold>
+    </Disclosure>
   )
 }

@@ -4,10 +4,11 @@ import { type NetworkStatus, network } from '../../../node-core/contract/api/net
 import { helpOffers } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { ActionButton, Checkbox } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
+import { Notice } from '../../components/notice.tsx'
 import css from '../../components/social/social.module.css'
-import { useAction, useItems } from '../../queries/social.ts'
+import { useItems } from '../../queries/social.ts'
 
 /** Asks once about each friend's offer. Renders nothing if there is none. */
 export function HelpOffers() {
@@ -32,18 +33,14 @@ export function HelpOffers() {
 
 export function HelpSwitch({ status: { helpFriends, reachability } }: { status: NetworkStatus }) {
   const text = useText()
-  const { mutate, error } = useAction()
   const isReachable = reachability === 'public'
   return (
-    <div>
-      <Checkbox
-        label={text('friends.help')}
-        defaultChecked={helpFriends}
-        disabled={!isReachable && !helpFriends}
-        onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { helpFriends: checked }))}
-      />
-      <p className={css.soft}>{text(isReachable ? 'friends.help.more' : 'friends.help.unreachable')}</p>
-      {error && <ErrorNotice error={error} />}
-    </div>
+    <Switch
+      label={text('friends.help')}
+      more={text(isReachable ? 'friends.help.more' : 'friends.help.unreachable')}
+      checked={helpFriends}
+      disabled={!isReachable && !helpFriends}
+      save={(call, on) => call(network['network.configure'], { helpFriends: on })}
+    />
   )
 }

@@ -10,14 +10,15 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import type { InviteFile } from '../../app/uploads/invite-files.ts'
 import ReadersDialog from '../../app/uploads/readers-dialog.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { Field } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { Field } from '../../components/social/controls.tsx'
 import { saveName } from '../../components/social/save-name.ts'
-import css from '../../components/social/social.module.css'
-import { type Action, useAction, useProfile } from '../../queries/social.ts'
+import { useProfile } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { acceptInvite, canAskAnyway } from './accept-invite.ts'
 import { ConnectConsent, useNetworkStatus } from './connect.tsx'
 
@@ -30,22 +31,23 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   const status = useNetworkStatus().data
   const [name, setName] = useState('')
   const [isImporting, setImporting] = useState(false)
-  const { mutate, error, isPending } = useAction()
   const mayConnect = status?.mode === 'off' && !status.torOnly
   const author = { name: from.slice(0, MAX_NAME_LENGTH) }
+  const { run, error, isPending } = useWrite(
+    async (call, ask: boolean) => {
+      if (!own?.profile) await saveName(call, name)
+      return await acceptInvite(call, () => upload(shareInvites['shares.accept-file'], ask ? { ask } : {}, file), mayConnect)
+    },
+    {
+      answered: () => changePreferences({ welcomed: true }),
+      done({ post }, ask) {
+        close()
+        // A reply is not delivered before the inviter accepts, and the feed says that they were asked.
+        go(post && !ask ? `/post/${post}` : '/feed')
+      },
+    },
+  )
   const ask = canAskAnyway(error)
-  const connect: Action = async (call) => {
-    if (!own?.profile) await saveName(call, name)
-    const { post } = await acceptInvite(
-      call,
-      () => upload(shareInvites['shares.accept-file'], ask ? { ask } : {}, file),
-      mayConnect,
-    )
-    changePreferences({ welcomed: true })
-    close()
-    // A reply is not delivered before the inviter accepts, and the feed says that they were asked.
-    go(post && !ask ? `/post/${post}` : '/feed')
-  }
   function start(): void {
     importOnly()
     close()
@@ -53,7 +55,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   if (isImporting) return <ReadersDialog files={[file]} start={start} close={close} />
   return (
     <Modal title={text('friends.share.open.title', author)} close={close}>
-      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect))}>
+      <PlainForm busy={isPending} onSubmit={() => run(ask)}>
         <p>{text('friends.share.open.about', author)}</p>
         {own && !own.profile && (
           <Field
@@ -61,13 +63,15 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
             required
             pattern=".*\S.*"
             data-autofocus
-            maxLength={MAX_NAME_LENGTH}
+            limit={MAX_NAME_LENGTH}
             value={name}
             onChange={({ target }) => setName(target.value)}
           />
         )}
         {mayConnect && <ConnectConsent onAccepting />}
-        <ErrorSubject value="invite">{error && <ErrorNotice error={error} />}</ErrorSubject>
+        <ErrorSubject value="invite">
+          <ErrorNotice error={error} />
+        </ErrorSubject>
         <p role="status">{isPending && text('friends.progress.looking', author)}</p>
         <div className={dialog.actions}>
           <Button disabled={isPending} onClick={() => setImporting(true)}>
@@ -77,7 +81,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
             {text(ask ? 'friends.ask-anyway' : 'friends.paste.submit')}
           </Button>
         </div>
-      </form>
+      </PlainForm>
     </Modal>
   )
 }

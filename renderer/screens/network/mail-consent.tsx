@@ -2,7 +2,8 @@
 import { type MailStatus, mail } from '../../../node-core/contract/api/mail.ts'
 import { network } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
-import { ActionButton, Fold } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import css from '../../components/social/social.module.css'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
@@ -21,7 +22,7 @@ export function MailConsent({ candidates, mayRefuse }: Pick<MailStatus, 'candida
   return (
     <>
       <p className={css.soft}>{text('mail.consent')}</p>
-      <Fold title={text('mail.operators')}>
+      <Disclosure title={text('mail.operators')}>
         <p className={css.soft}>{text('mail.operators.about')}</p>
         <ul>
           {candidates.map((relay) => (
@@ -35,7 +36,7 @@ export function MailConsent({ candidates, mayRefuse }: Pick<MailStatus, 'candida
             <ActionButton label={text('mail.refuse')} action={(call) => call(mail['mail.configure'], { enabled: false })} />
           </div>
         )}
-      </Fold>
+      </Disclosure>
     </>
   )
 }

@@ -4,9 +4,12 @@ import { network } from '../../../node-core/contract/api/network.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { mailRelay } from '../../../node-core/contract/mail.ts'
 import { useText } from '../../app/language/language.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PageSection } from '../../components/parts.tsx'
-import { ActionButton, Fold, Form, TextArea } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
@@ -85,7 +88,7 @@ function Choices({ status: { enabled, named, candidates, today } }: { status: Ma
   const hostsIn = (lines: string): string[] =>
     (lines.toLowerCase().match(/[^\s,]+/g) ?? []).map((host) => checked(mailRelay, host))
   return (
-    <Fold title={text('mail.choices')} isSet={named}>
+    <Disclosure title={text('mail.choices')} isSet={named}>
       {enabled && (
         <p className={css.soft}>{text('mail.today', { used: megabytes(today.bytes), limit: megabytes(today.limit) })}</p>
       )}
@@ -110,6 +113,6 @@ function Choices({ status: { enabled, named, candidates, today } }: { status: Ma
           />
         </div>
       )}
-    </Fold>
+    </Disclosure>
   )
 }

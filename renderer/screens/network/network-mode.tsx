@@ -1,29 +1,24 @@
 import { network } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
 import { useIsHostedUser } from '../../queries/hosting.ts'
-import { useAction, useRead } from '../../queries/social.ts'
-import { Choice } from '../settings/choice.tsx'
+import { useRead } from '../../queries/social.ts'
 
 /** Chooses whether, and how far, this node connects to others. */
 export function NetworkMode() {
   const text = useText()
   const { data } = useRead(network['network.status'], {})
-  const { mutate, error } = useAction()
-  if (useIsHostedUser()) return null
+  if (useIsHostedUser() || !data) return null
   return (
-    <>
-      <Choice
-        name={text('social.mode')}
-        value={data?.mode ?? 'manual'}
-        change={(mode) => mode !== 'manual' && mutate((call) => call(network['network.configure'], { mode }))}
-        options={(['off', 'lan', 'internet'] as const).map((value) => ({
-          value,
-          label: text(`social.mode.${value}`),
-          more: text(`social.mode.${value}.more`),
-        }))}
-      />
-      {error && <ErrorNotice error={error} />}
-    </>
+    <Choice
+      label={text('social.mode')}
+      value={data.mode}
+      save={async (call, mode) => mode !== 'manual' && (await call(network['network.configure'], { mode }))}
+      options={(['off', 'lan', 'internet'] as const).map((value) => ({
+        value,
+        label: text(`social.mode.${value}`),
+        more: text(`social.mode.${value}.more`),
+      }))}
+    />
   )
 }

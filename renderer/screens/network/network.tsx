@@ -8,12 +8,18 @@ import type { Output } from '../../../node-core/contract/method.ts'
 import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
-import { errorText, Notice } from '../../components/notice.tsx'
+import { errorText } from '../../components/errors.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Checkbox, Field, TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
+import { Notice } from '../../components/notice.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
-import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useItems } from '../../queries/api.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
@@ -51,7 +57,7 @@ export default function NetworkScreen() {
       <Deliveries />
       {!status && <Pending error={error} />}
       {status && (
-        <Fold
+        <Disclosure
           title={text('social.details')}
           isSet={isOperator && (hasOwnChoices(status) || hasOwnRelays(status) || usesTor(status))}
         >
@@ -63,7 +69,7 @@ export default function NetworkScreen() {
             ))}
           <Peers />
           {isOperator && <Advanced status={status} />}
-        </Fold>
+        </Disclosure>
       )}
     </Page>
   )
@@ -86,11 +92,12 @@ function Finding({ finding: { code, severity } }: { finding: NetworkFinding }) {
 
 function Peers() {
   const text = useText()
-  const peers = useRead(network['network.peers'], {}, watched).data?.items ?? []
+  const { data: peers, error } = useItems(network['network.peers'], watched)
   return (
     <PageSection title={text('social.network.peers')}>
-      {peers.length === 0 && <p className={css.soft}>{text('social.network.peers.none')}</p>}
-      {peers.map(({ id, path, contacts, transport, isRelay }) => (
+      {!peers && <Pending error={error} />}
+      {peers?.length === 0 && <p className={css.soft}>{text('social.network.peers.none')}</p>}
+      {peers?.map(({ id, path, contacts, transport, isRelay }) => (
         <div key={id} className={css.row}>
           {contacts.length > 0 ? (
             contacts.map((contact) => <Contact key={contact} id={contact} />)
@@ -180,7 +187,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
   return (
     <div>
       <NetworkChoices />
-      <Fold title={text('social.network.relays')} isSet={hasOwnRelays(status)}>
+      <Disclosure title={text('social.network.relays')} isSet={hasOwnRelays(status)}>
         <Form
           keep
           submit={text('social.save')}
@@ -198,27 +205,29 @@ function Advanced({ status }: { status: NetworkStatus }) {
           />
           <Checkbox label={text('social.network.listed')} name="listed" defaultChecked={status.listed} />
         </Form>
-      </Fold>
-      <Fold title={text('tunnel.provider.tor')} isSet={usesTor(status)}>
+      </Disclosure>
+      <Disclosure title={text('tunnel.provider.tor')} isSet={usesTor(status)}>
         <TorOnly status={status} />
-      </Fold>
-      <Fold title={text('social.network.doctor')}>
+      </Disclosure>
+      <Disclosure title={text('social.network.doctor')}>
         <Form
           keep
           submit={text('social.check')}
-          action={async (call, field) => setReport(await call(delivery['delivery.diagnose'], { host: field('host') }))}
+          action={(call, field) => call(delivery['delivery.diagnose'], { host: field('host') })}
+          reload={false}
+          done={setReport}
         >
           <Field label={text('social.domain')} name="host" required />
         </Form>
         {report && <ServerReport {...report} />}
-      </Fold>
-      <Fold title={text('friends.id')}>
+      </Disclosure>
+      <Disclosure title={text('friends.id')}>
         {[status.peerId, ...status.addresses].map((line) => (
           <code key={line} className={css.soft} dir="ltr">
             {line}
           </code>
         ))}
-      </Fold>
+      </Disclosure>
     </div>
   )
 }

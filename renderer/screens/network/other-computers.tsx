@@ -1,12 +1,10 @@
 import { computers } from '../../../node-core/contract/api/computers.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
-import { errorText } from '../../components/notice.tsx'
-import { Checkbox } from '../../components/social/controls.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
-import { useCaughtUp, useRead, useWrite } from '../../queries/api.ts'
+import { useRead } from '../../queries/api.ts'
 import { type OtherComputer, useOtherComputers } from '../../queries/computers.ts'
-import { usePendingValue } from '../../queries/pending-value.ts'
 
 export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
   const text = useText()
@@ -22,33 +20,28 @@ export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
 export function OtherComputers() {
   const text = useText()
   const items = useOtherComputers()
-  const { remembered = false, preferred } = useRead(computers['computers.home'], {}).data ?? {}
+  const home = useRead(computers['computers.home'], {}).data
+  const preferred = home?.preferred
   const mayChange = useCapability('admin')
-  const prefer = useWrite(computers['computers.prefer'], { onSuccess: useCaughtUp() })
-  const action = useWrite(computers['computers.remember'], { onSuccess: useCaughtUp() })
-  const [pending, save] = usePendingValue(action)
-  const [pendingPreference, savePreference] = usePendingValue(prefer)
   if (items.length === 0) return null
   if (!mayChange) return <ComputerStates items={items} />
-  const error = action.error ?? prefer.error
   return (
     <>
       <ComputerStates items={items} />
-      <Checkbox
+      <Switch
         label={
           preferred && !preferred.here ? text('repair.home.prefer.other', { name: preferred.name }) : text('repair.home.prefer')
         }
-        checked={pendingPreference ? pendingPreference.device !== null : Boolean(preferred)}
-        onChange={({ target }) => savePreference(target.checked ? {} : { device: null })}
+        checked={home && Boolean(preferred)}
+        save={(call, on) => call(computers['computers.prefer'], on ? {} : { device: null })}
       />
       {!preferred?.here && (
-        <Checkbox
+        <Switch
           label={text('repair.home.always')}
-          checked={pending?.remembered ?? remembered}
-          onChange={({ target }) => save({ remembered: target.checked })}
+          checked={home?.remembered}
+          save={(call, remembered) => call(computers['computers.remember'], { remembered })}
         />
       )}
-      {error && <p role="alert">{errorText(error, text)}</p>}
     </>
   )
 }

@@ -1,11 +1,10 @@
 /** Tests each route on request, and says what works and what to do. */
-import { useState } from 'react'
 import { networkCheck, type RouteCheck } from '../../../node-core/contract/api/network-check.ts'
-import type { Output } from '../../../node-core/contract/method.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
-import { Notice } from '../../components/notice.tsx'
-import { ActionButton } from '../../components/social/controls.tsx'
+import { Button } from '../../components/button.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import css from '../../components/social/social.module.css'
+import { useWrite } from '../../queries/write.ts'
 import { withCause } from './mail-problem.ts'
 
 function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
@@ -18,34 +17,30 @@ function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
 
 export function CheckRoutes() {
   const text = useText()
-  const [report, setReport] = useState<Output<(typeof networkCheck)['network.check']> | 'running'>()
+  const { run, isPending, answer: report, error } = useWrite(networkCheck['network.check'], { reload: false })
   return (
     <div className={css.stack}>
       <div>
-        <ActionButton
-          label={text('mail.check')}
-          action={async (call) => {
-            setReport('running')
-            setReport(await call(networkCheck['network.check'], {}).finally(() => setReport(undefined)))
-          }}
-        />
+        <Button aria-busy={isPending} onClick={() => run({})}>
+          {text('mail.check')}
+        </Button>
       </div>
+      <ErrorNotice error={error} />
       <div role="status" className={css.stack}>
-        {report === 'running' && <p className={css.soft}>{text('mail.check.running')}</p>}
-        {typeof report === 'object' && (
+        {isPending && <p className={css.soft}>{text('mail.check.running')}</p>}
+        {report && (
           <Notice kind={report.ok ? 'note' : 'warning'}>
             <p>{text(report.ok ? 'mail.check.ok' : 'mail.check.none')}</p>
           </Notice>
         )}
-        {typeof report === 'object' &&
-          report.checks.map((check) => (
-            <p key={`${check.route} ${check.target}`} className={check.status === 'off' ? css.soft : undefined}>
-              <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
-              {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
-              <br />
-              {withCause(resultOf(check, text), check.status === 'failed', check.cause, text)}
-            </p>
-          ))}
+        {report?.checks.map((check) => (
+          <p key={`${check.route} ${check.target}`} className={check.status === 'off' ? css.soft : undefined}>
+            <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
+            {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
+            <br />
+            {withCause(resultOf(check, text), check.status === 'failed', check.cause, text)}
+          </p>
+        ))}
       </div>
     </div>
   )

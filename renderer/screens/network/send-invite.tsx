@@ -7,8 +7,12 @@ import type { PhoneLink } from '../../../node-core/contract/api/social/delta-cha
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Select } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { ShareSheetButton } from '../../components/share-sheet.tsx'
-import { ActionButton, Fold, Form, Pending, Select } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { PhoneInvite } from '../../components/social/delta-chat/phone-invite.tsx'
 import css from '../../components/social/social.module.css'
 import { usePhoneLink } from '../../queries/delta-chat.ts'
@@ -49,16 +53,15 @@ export function SendInvite({ into, reach }: Props) {
       ) : (
         <Form
           submit={text('friends.invite.create')}
-          action={async (call, _, data) =>
-            setMade(
-              await call(invites['invites.create'], {
-                ...phoneLink,
-                circle: chosenId || undefined,
-                earlierPosts: data.has('earlier'),
-                ...into,
-              }),
-            )
+          action={(call, _, data) =>
+            call(invites['invites.create'], {
+              ...phoneLink,
+              circle: chosenId || undefined,
+              earlierPosts: data.has('earlier'),
+              ...into,
+            })
           }
+          answered={setMade}
         >
           <p>{text('friends.invite.about')}</p>
           {!into && owned.length > 0 && (
@@ -76,19 +79,19 @@ export function SendInvite({ into, reach }: Props) {
       <div role="status">{current?.usedBy && text('friends.progress.connected', { name: current.usedBy.name })}</div>
       <div>
         {open.length > 0 && (
-          <Fold title={text('friends.invite.open', { count: open.length })}>
+          <Disclosure title={text('friends.invite.open', { count: open.length })}>
             {open.map(({ id, created }) => (
               <div key={id} className={css.row}>
                 <span>{intl.formatDate(created, { dateStyle: 'medium', timeStyle: 'short' })}</span>
                 <ActionButton label={text('friends.invite.revoke')} action={(call) => call(invites['invites.revoke'], { id })} />
               </div>
             ))}
-          </Fold>
+          </Disclosure>
         )}
         {!into && (
-          <Fold title={text('friends.link')}>
+          <Disclosure title={text('friends.link')}>
             <LinkForAnyone />
-          </Fold>
+          </Disclosure>
         )}
       </div>
     </div>
@@ -156,9 +159,6 @@ function LinkForAnyone() {
     <>
       <p>{text('friends.link.about')}</p>
       <InviteLink link={data.shortLink} message={data.shortLink} />
-      <div>
-        <CopyButton content={data.link} what={text('friends.link.long')} wide />
-      </div>
     </>
   )
 }

@@ -1,14 +1,14 @@
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import { auth } from '../../../node-core/contract/api/auth.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useOffline } from '../../app/offline-context.tsx'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import type { Call } from '../../client.ts'
+import { InputError } from '../../components/errors.ts'
+import { Switch } from '../../components/forms/switch.tsx'
 import { Fact, Facts, PageSection } from '../../components/parts.tsx'
 import type { Connection } from '../../connection/connection.ts'
 import { dialableHere } from '../../connection/webrtc-direct.ts'
 import { offeredInstance } from '../../device/pairing.ts'
-import { Option } from './option.tsx'
 
 /** How this browser reaches its node. Shown only in a paired browser. */
 export function ConnectionSettings() {
@@ -18,21 +18,16 @@ export function ConnectionSettings() {
 
 function Settings({ connection }: { connection: Connection }) {
   const text = useText()
-  const { call } = useClient()
   const { device, route } = useSyncExternalStore(connection.subscribe, () => connection.state)
-  const [unsupported, setUnsupported] = useState(false)
-  const [failed, setFailed] = useState<unknown>()
   const addresses = device?.peerAddresses
   const [canDial, setCanDial] = useState(true)
   useEffect(() => {
     if (addresses?.length) void dialableHere(addresses).then(({ length }) => setCanDial(length > 0))
   }, [addresses])
   if (!device) return null
-  const encrypt = async (encrypted: boolean) => {
-    setFailed(undefined)
-    const refused = encrypted && (await offeredInstance(connection.fetch)) !== device.instance
-    setUnsupported(refused)
-    if (refused) return
+  const encrypt = async (call: Call, encrypted: boolean) => {
+    if (encrypted && (await offeredInstance(connection.fetch)) !== device.instance)
+      throw new InputError(text('connection.encrypt.unsupported'))
     await connection.change({ encrypted })
     // The proxy has seen this session's tokens, and its open streams are not encrypted. The device signs in again automatically.
     if (encrypted) await call(auth['auth.end'], {})
@@ -49,24 +44,18 @@ function Settings({ connection }: { connection: Connection }) {
           </Fact>
         )}
       </Facts>
-      <Option
+      <Switch
         label={text('connection.encrypt')}
         more={text('connection.encrypt.more')}
         checked={device.encrypted === true}
-        change={(on) => void encrypt(on).catch(setFailed)}
+        save={encrypt}
       />
-      {unsupported && (
-        <Notice kind="danger">
-          <p>{text('connection.encrypt.unsupported')}</p>
-        </Notice>
-      )}
-      <Option
+      <Switch
         label={text('connection.peer')}
         more={text(addresses?.length ? `connection.peer.${canDial ? 'more' : 'unsupported'}` : 'connection.peer.none')}
         checked={device.peerFallback !== false}
-        change={(peerFallback) => void connection.change({ peerFallback }).catch(setFailed)}
+        save={(_, peerFallback) => connection.change({ peerFallback })}
       />
-      {failed !== undefined && <ErrorNotice error={failed} />}
     </PageSection>
   )
 }

@@ -1,6 +1,6 @@
 import { useText } from '../../app/language/language.tsx'
 import type { Preferences } from '../../app/preferences.ts'
-import { Choice } from '../settings/choice.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
 
 type Keeping = Pick<Preferences, 'holds' | 'keepsAll'>
 
@@ -9,7 +9,7 @@ export function KeepChoice({ value, change, mustKeep }: { value: Keeping; change
   const text = useText()
   return (
     <Choice
-      name={text('settings.offline.choice')}
+      label={text('settings.offline.choice')}
       value={value.holds ? (value.keepsAll ? 'all' : 'on') : 'off'}
       change={(chosen) => (chosen === 'off' && mustKeep) || change({ holds: chosen !== 'off', keepsAll: chosen === 'all' })}
       options={[

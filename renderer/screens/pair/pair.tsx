@@ -68,13 +68,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
           ? text(kept.forked ? 'devices.pair.again.forked' : 'devices.pair.again', { name: kept.name })
           : text('devices.pair.new.text')}
       </p>
-      {isVivimError(failed, 'event-not-granted') ? (
-        <Notice kind="danger">
-          <p>{text('server.may-not-pair')}</p>
-        </Notice>
-      ) : (
-        failed !== undefined && <ErrorNotice error={failed} />
-      )}
+      <ErrorNotice error={failed} words={isVivimError(failed, 'event-not-granted') && text('server.may-not-pair')} />
       {pending === 'none' ? (
         // After a link fails, ask for the code instead.
         <PairingForm
@@ -142,7 +136,7 @@ function Waiting({ session, pairing, leave }: { session: Session; pairing: Claim
           <p>{text('devices.pair.unreachable')}</p>
         </Notice>
       )}
-      {ended && <ErrorNotice error={ended} />}
+      <ErrorNotice error={ended} />
       <Button onClick={() => void leave()}>{text('app.cancel')}</Button>
     </Gate>
   )

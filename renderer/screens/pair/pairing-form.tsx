@@ -7,16 +7,17 @@ import { browserName, isPhone } from '../../app/session/location.ts'
 import type { Fetch } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { NameField } from '../../components/forms/name-field.tsx'
-import { Notice } from '../../components/notice.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { needsHomeScreen } from '../../device/install-prompt.ts'
 import { makeDeviceKeys, type PairedDevice } from '../../device/key.ts'
 import { offeredInstance, type PendingPairing } from '../../device/pairing.ts'
 import type { MessageId } from '../../messages/shape.ts'
+import { useWrite } from '../../queries/write.ts'
 import { KeepChoice } from './keep-choice.tsx'
-import { Option } from './option.tsx'
 import css from './pair.module.css'
 
 /** A public host name usually means a tunnel or proxy. */
@@ -38,21 +39,18 @@ export function PairingForm(props: {
   const [code, setCode] = useState('')
   const [encrypted, setEncrypted] = useState(kept?.encrypted ?? mayBeProxied)
   const [fault, setFault] = useState<MessageId>()
-  const [busy, setBusy] = useState(false)
-  const ids = { code: useId(), fault: useId() }
+  const faultId = useId()
   const field = useRef<HTMLInputElement>(null)
   // Focus the code field initially and after an invalid code.
   useEffect(() => {
     if (fault === undefined || fault === 'devices.pair.code.wrong') field.current?.focus()
   }, [fault])
-  const begin = async () => {
+  const begin = useWrite(async () => {
     const secret = props.secret ?? readCode(code)
     if (secret === undefined) return setFault('devices.pair.code.wrong')
     if (name.trim() === '') return setFault('devices.pair.name.missing')
-    setBusy(true)
     const keys = kept && !kept.forked ? kept : await makeDeviceKeys(crypto)
     const encryptTo = encrypted ? await offeredInstance(props.fetch) : undefined
-    setBusy(false)
     if (!keys) return setFault('devices.pair.old')
     if (encrypted && !encryptTo) return setFault('connection.encrypt.unsupported')
     setFault(undefined)
@@ -64,57 +62,57 @@ export function PairingForm(props: {
       secret,
       ...(encryptTo && { encryptTo }),
     })
-  }
+  })
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={handleSubmit(begin)} noValidate>
-      {needsHomeScreen() && !kept && (
-        <Notice>
-          <p>{text('devices.pair.home-screen')}</p>
-        </Notice>
-      )}
-      {!kept && <NameField label={text('devices.pair.name')} value={name} change={setName} />}
-      {props.secret === undefined && (
-        <>
-          <label htmlFor={ids.code}>{text('devices.pair.code')}</label>
-          <input
+    <div className={css.form}>
+      <PlainForm onSubmit={() => begin.run()} noValidate>
+        {needsHomeScreen() && !kept && (
+          <Notice>
+            <p>{text('devices.pair.home-screen')}</p>
+          </Notice>
+        )}
+        {!kept && (
+          <Field label={text('devices.pair.name')} limit={200} value={name} onChange={({ target }) => setName(target.value)} />
+        )}
+        {props.secret === undefined && (
+          <Field
             ref={field}
-            id={ids.code}
+            label={text('devices.pair.code')}
             className={`${fields.field} ${css.code}`}
             value={code}
-            maxLength={20}
-            autoComplete="off"
             autoCapitalize="characters"
             spellCheck={false}
             dir="ltr"
             placeholder="ABCD-EFGH"
             aria-invalid={fault === 'devices.pair.code.wrong'}
-            aria-describedby={fault ? ids.fault : undefined}
+            aria-describedby={fault ? faultId : undefined}
             onChange={({ target }) => setCode(target.value)}
           />
-        </>
-      )}
-      {!kept && <KeepChoice value={preferences} change={prefer} />}
-      <Option
-        label={text('connection.encrypt')}
-        more={text('connection.encrypt.more')}
-        checked={encrypted}
-        change={setEncrypted}
-      />
-      {fault && (
-        <div id={ids.fault}>
-          <Notice kind="danger">
-            <p>{text(fault)}</p>
-          </Notice>
+        )}
+        {!kept && <KeepChoice value={preferences} change={prefer} />}
+        <Switch
+          label={text('connection.encrypt')}
+          more={text('connection.encrypt.more')}
+          checked={encrypted}
+          change={setEncrypted}
+        />
+        {fault && (
+          <div id={faultId}>
+            <Notice kind="danger">
+              <p>{text(fault)}</p>
+            </Notice>
+          </div>
+        )}
+        <ErrorNotice error={begin.error} />
+        <div className={css.actions}>
+          <Button type="submit" kind="primary" aria-busy={begin.isPending}>
+            {text('devices.pair.ask')}
+          </Button>
+          <Button onClick={props.leave}>{text('app.cancel')}</Button>
         </div>
-      )}
-      <div className={css.actions}>
-        <Button type="submit" kind="primary" disabled={busy}>
-          {text('devices.pair.ask')}
-        </Button>
-        <Button onClick={props.leave}>{text('app.cancel')}</Button>
-      </div>
-      {kept && <ResetDevice forget={props.forget} />}
-    </form>
+        {kept && <ResetDevice forget={props.forget} />}
+      </PlainForm>
+    </div>
   )
 }
 

@@ -1,4 +1,3 @@
-import { useRef } from 'react'
 import { useLocation } from 'wouter'
 import NewProject from '../../components/projects/new-project.tsx'
 import { Library } from '../library/library.tsx'
@@ -6,14 +5,10 @@ import { Library } from '../library/library.tsx'
 /** Where Ctrl K leads, because the sidebar offers a new project only once projects apply. */
 export default function NewProjectScreen() {
   const [, go] = useLocation()
-  const next = useRef('/')
-  function created(id: string): void {
-    next.current = `/projects/${id}`
-  }
   return (
     <>
       <Library />
-      <NewProject created={created} close={() => go(next.current, { replace: true })} />
+      <NewProject created={(id) => go(`/projects/${id}`, { replace: true })} close={() => go('/', { replace: true })} />
     </>
   )
 }

@@ -5,9 +5,9 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { useSession } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useStatus } from '../../queries/status.ts'
-import choice from './choice.module.css'
 import { Commands } from './commands.tsx'
 import { QuickCapture } from './desktop/quick-capture.tsx'
 import { HostingSection } from './hosting.tsx'
@@ -77,16 +77,12 @@ export function AdvancedSection() {
           </PageSection>
         )}
         <PageSection title={text('settings.advanced.words')}>
-          <label className={choice.option}>
-            <input
-              type="checkbox"
-              autoComplete="off"
-              checked={language === 'pseudo'}
-              onChange={({ target }) => change({ language: target.checked ? 'pseudo' : 'system' })}
-            />
-            {text('settings.advanced.pseudo')}
-          </label>
-          <HelpText>{text('settings.advanced.pseudo.more')}</HelpText>
+          <Switch
+            label={text('settings.advanced.pseudo')}
+            more={text('settings.advanced.pseudo.more')}
+            checked={language === 'pseudo'}
+            change={(on) => change({ language: on ? 'pseudo' : 'system' })}
+          />
         </PageSection>
       </Part>
     </Page>

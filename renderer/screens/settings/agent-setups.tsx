@@ -4,11 +4,12 @@ import { agentNames, agents, type Setup } from '../../../node-core/contract/api/
 import { useText } from '../../app/language/language.tsx'
 import { ReadsChoice } from '../../components/assistants/reads-choice.tsx'
 import { Button } from '../../components/button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
-import { useAgentSetups, useAgentsChanged, useSetupPlan } from '../../queries/agents.ts'
-import { useWrite } from '../../queries/api.ts'
+import { useAgentSetups, useSetupPlan } from '../../queries/agents.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './agent-setups.module.css'
 import { OtherAgentFolder } from './other-agent-folder.tsx'
 import { isSetUp, RecallOffer, RecallOption } from './recall-offer.tsx'
@@ -38,13 +39,12 @@ export function AgentSetups() {
 
 function SetupEntry({ setup: { target, folder, installed, recall, reads, limited, files, problem } }: { setup: Setup }) {
   const text = useText()
-  const changed = useAgentsChanged()
   const [withBrief, setWithBrief] = useState(true)
   const [chosen, setChosen] = useState<AssistantReads>('sessions')
   const [hadBrief, setHadBrief] = useState(false)
   const [asking, setAsking] = useState(false)
-  const change = useWrite(agents['agents.set-up'], { onSuccess: () => changed().then(() => setAsking(false)) })
-  const forget = useWrite(agents['agents.set-folder'], { onSuccess: changed })
+  const change = useWrite(agents['agents.set-up'], { done: () => setAsking(false) })
+  const forget = useWrite(agents['agents.set-folder'])
   const isAgent = target !== 'command'
   const name = isAgent ? agentNames[target] : text('agents.setup.command')
   const hiddenName = <span className="visually-hidden"> {folder ? `${name} ${folder}` : name}</span>
@@ -67,14 +67,14 @@ function SetupEntry({ setup: { target, folder, installed, recall, reads, limited
             </Button>
           )}
           {folder && !installed && (
-            <Button onClick={() => forget.mutate({ path: folder, on: false })}>
+            <Button onClick={() => forget.run({ path: folder, on: false })}>
               {text('agents.folder.forget')}
               {hiddenName}
             </Button>
           )}
           <Button
             disabled={!installed && problem !== undefined}
-            onClick={() => (installed ? change.mutate({ target, folder, on: false }) : ask())}
+            onClick={() => (installed ? change.run({ target, folder, on: false }) : ask())}
           >
             {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
             {hiddenName}
@@ -87,9 +87,9 @@ function SetupEntry({ setup: { target, folder, installed, recall, reads, limited
           <bdi dir="ltr">{folder}</bdi>
         </EntryFact>
       )}
-      {forget.error && <ErrorNotice error={forget.error} />}
+      <ErrorNotice error={forget.error} />
       {reads && <EntryFact>{text(limited ? 'readers.reads.limited' : `readers.reads.${reads}`)}</EntryFact>}
-      {target === 'codex' && change.data?.recall && (change.data.hookChanged || !hadBrief) && (
+      {target === 'codex' && change.answer?.recall && (change.answer.hookChanged || !hadBrief) && (
         <EntryFact>{text('recall.trust')}</EntryFact>
       )}
       {problem && (
@@ -97,28 +97,27 @@ function SetupEntry({ setup: { target, folder, installed, recall, reads, limited
           {text('agents.setup.problem')} <bdi lang="en">{problem}</bdi>
         </EntryFact>
       )}
-      {change.error && !asking && <ErrorNotice error={change.error} />}
+      {!asking && <ErrorNotice error={change.error} />}
       {asking && (
         <Confirm
           title={name}
           action={text(installed ? 'projects.save' : 'agents.setup.add')}
           busy={change.isPending}
-          confirm={() => change.mutate({ target, folder, on: true, recall: withBrief, ...(isAgent && { reads: chosen }) })}
+          confirm={() => change.run({ target, folder, on: true, recall: withBrief, ...(isAgent && { reads: chosen }) })}
           close={() => setAsking(false)}
         >
           {isAgent && <ReadsChoice value={chosen} change={setChosen} />}
           {recall !== undefined && <RecallOption checked={withBrief} change={setWithBrief} />}
           <p>{text(isAgent ? 'agents.setup.confirm' : 'agents.setup.confirm.command')}</p>
-          <details open={!isAgent}>
-            <summary>{text('recall.paths')}</summary>
+          <Disclosure title={text('recall.paths')} isSet={!isAgent}>
             {(recall === undefined || withBrief ? files : files.slice(0, -1)).map(({ path, content }) => (
               <pre key={path + content} className={css.file} dir="ltr">
                 <strong>{path}</strong>
                 {`\n${content}`}
               </pre>
             ))}
-          </details>
-          {change.error && <ErrorNotice error={change.error} />}
+          </Disclosure>
+          <ErrorNotice error={change.error} />
         </Confirm>
       )}
     </Entry>

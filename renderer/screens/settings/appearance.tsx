@@ -1,8 +1,8 @@
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import css from './appearance.module.css'
-import { Choice } from './choice.tsx'
 import { LanguageSection } from './language.tsx'
 
 const themes = ['system', 'light', 'dark'] as const
@@ -19,7 +19,7 @@ export function AppearanceSection() {
         <PageSection title={text('settings.appearance.theme')}>
           <Choice
             quiet
-            name={text('settings.appearance.theme')}
+            label={text('settings.appearance.theme')}
             value={theme}
             change={(next) => change({ theme: next })}
             options={themes.map((value) => ({ value, label: text(`settings.appearance.theme.${value}`) }))}
@@ -28,7 +28,7 @@ export function AppearanceSection() {
         <PageSection title={text('settings.appearance.size')}>
           <Choice
             quiet
-            name={text('settings.appearance.size')}
+            label={text('settings.appearance.size')}
             value={textSize}
             change={(next) => change({ textSize: next })}
             options={sizes.map((value) => ({ value, label: text(`settings.appearance.size.${value}`) }))}
@@ -37,7 +37,7 @@ export function AppearanceSection() {
         <PageSection title={text('settings.appearance.font')}>
           <Choice
             quiet
-            name={text('settings.appearance.font')}
+            label={text('settings.appearance.font')}
             value={readingFont}
             change={(next) => change({ readingFont: next })}
             options={fonts.map((value) => ({ value, label: text(`settings.appearance.font.${value}`) }))}

@@ -4,8 +4,8 @@ import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { useWrite } from '../../queries/api.ts'
 import { useRead } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 
 /** The circles and groups whose member list is unconfirmed, each with the choice to send anyway. */
 export function HeldGroups() {
@@ -24,13 +24,13 @@ export function HeldGroups() {
           </p>
           <Actions>
             <Link href={kind === 'circle' ? `/circles/${id}?tab=members` : `/messages/${id}`}>{text('repair.held.check')}</Link>
-            <Button kind="quiet" onClick={() => resume.mutate({ group: id })}>
+            <Button kind="quiet" onClick={() => resume.run({ group: id })}>
               {text('repair.held.resume')}
             </Button>
           </Actions>
         </Notice>
       ))}
-      {resume.error && <ErrorNotice error={resume.error} />}
+      <ErrorNotice error={resume.error} />
     </>
   )
 }

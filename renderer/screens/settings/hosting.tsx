@@ -9,10 +9,14 @@ import { useCapability, useSession } from '../../app/session/session-context.tsx
 import { Button } from '../../components/button.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { formatBytes } from '../../components/format/bytes.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Field, TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
+import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
-import { ActionButton, Field, Form, Pending, TextArea } from '../../components/social/controls.tsx'
+import { Pending } from '../../components/social/controls.tsx'
 import { useHomeServers, usePairings } from '../../queries/devices.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
@@ -116,21 +120,24 @@ function NewInvite({ close }: { close: () => void }) {
         <>
           <Field label={text('hosting.invite.link')} value={link} readOnly dir="ltr" data-exact ref={select} />
           <CopyButton content={link} wide />
+          <Button onClick={close}>{text('app.done')}</Button>
         </>
       ) : (
         <Form
           submit={text('hosting.invite.create')}
-          action={async (call, field) => {
-            const created = await call(hosting['hosting.create-invite'], {
+          method={hosting['hosting.create-invite']}
+          cancel={close}
+          action={(call, field) =>
+            call(hosting['hosting.create-invite'], {
               note: field('note') || null,
               quota: quotaOf(field('quota')),
               uses: Number(field('uses')),
               expires: now + Number(field('days')) * DAY,
             })
-            setLink(created.link.startsWith('/') ? base + created.link : created.link)
-          }}
+          }
+          answered={(created) => setLink(created.link.startsWith('/') ? base + created.link : created.link)}
         >
-          <Field label={text('hosting.invite.note')} name="note" maxLength={200} />
+          <Field label={text('hosting.invite.note')} name="note" />
           <QuotaField quota={DEFAULT_QUOTA} />
           <Field label={text('hosting.invite.uses')} name="uses" type="number" min={1} max={100_000} required defaultValue={1} />
           <Field
@@ -144,7 +151,6 @@ function NewInvite({ close }: { close: () => void }) {
           />
         </Form>
       )}
-      <Button onClick={close}>{text(link ? 'app.done' : 'app.cancel')}</Button>
     </Modal>
   )
 }
@@ -204,18 +210,14 @@ function AccountEntry({ account }: { account: HostedAccount }) {
         </code>
       </EntryFact>
       {editing && (
-        <Modal title={name} close={() => setEditing(false)}>
-          <Form
-            submit={text('social.save')}
-            action={async (call, field) => {
-              await call(hosting['hosting.edit'], { did, quota: quotaOf(field('quota')) })
-              setEditing(false)
-            }}
-          >
-            <QuotaField quota={quota} />
-          </Form>
-          <Button onClick={() => setEditing(false)}>{text('app.cancel')}</Button>
-        </Modal>
+        <FormDialog
+          title={name}
+          submit={text('social.save')}
+          action={(call, field) => call(hosting['hosting.edit'], { did, quota: quotaOf(field('quota')) })}
+          close={() => setEditing(false)}
+        >
+          <QuotaField quota={quota} />
+        </FormDialog>
       )}
     </Entry>
   )
@@ -246,6 +248,7 @@ function OwnAccount() {
         </Notice>
         <Form
           submit={text('hosting.leave')}
+          reload={false}
           action={async (call, field) => {
             await call(hosting['hosting.leave'], { phrase: field('phrase') })
             await session?.forget()
@@ -257,7 +260,7 @@ function OwnAccount() {
             dir="ltr"
             spellCheck={false}
             autoCapitalize="none"
-            maxLength={500}
+            limit={500}
             required
           />
         </Form>

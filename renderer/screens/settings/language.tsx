@@ -1,7 +1,7 @@
 import { useText } from '../../app/language/language.tsx'
 import { languageNames, languages, matchLanguage } from '../../app/language/languages.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { Choice } from './choice.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
 import { SpellingPart } from './desktop/spelling.tsx'
 import { Part } from './part.tsx'
 
@@ -14,7 +14,7 @@ export function LanguageSection() {
     <Part id="language" title={text('settings.language')}>
       <Choice
         quiet
-        name={text('settings.language')}
+        label={text('settings.language')}
         value={language}
         change={(next) => change({ language: next })}
         options={[

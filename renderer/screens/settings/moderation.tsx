@@ -2,13 +2,18 @@ import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { defaultRetention, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { reports as methods } from '../../../node-core/contract/api/social/reports.ts'
 import { useText } from '../../app/language/language.tsx'
-import { useToast } from '../../components/overlays/toasts.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Checkbox, Field } from '../../components/forms/fields.tsx'
+import { FilePicker } from '../../components/forms/file-picker.tsx'
+import { Form } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { Row } from '../../components/row.tsx'
-import { ActionButton, Checkbox, Field, Form, PagedList } from '../../components/social/controls.tsx'
+import { PagedList } from '../../components/social/controls.tsx'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Part } from './part.tsx'
 import { ReportCard, TakeDown } from './report.tsx'
 
@@ -62,7 +67,9 @@ export function ModerationSection() {
 
 function Domains() {
   const text = useText()
-  const toast = useToast()
+  const importList = useWrite(async (call, file: File) => await call(delivery['domains.import'], { csv: await file.text() }), {
+    confirm: (counts) => text('social.domain.imported', counts),
+  })
   const pages = usePages(delivery['domains.list'], {})
   return (
     <PageSection title={text('social.domain.rules')}>
@@ -75,19 +82,8 @@ function Domains() {
         <Field label={text('social.domain')} name="domain" required />
         <Checkbox label={text('social.domain.allow')} name="allow" />
       </Form>
-      <Form
-        submit={text('app.import')}
-        action={async (call, _field, data) =>
-          toast({
-            words: text(
-              'social.domain.imported',
-              await call(delivery['domains.import'], { csv: await (data.get('csv') as File).text() }),
-            ),
-          })
-        }
-      >
-        <Field label={text('social.domain.csv')} name="csv" type="file" accept=".csv,text/csv" required />
-      </Form>
+      <FilePicker label={text('social.domain.csv')} accept=".csv,text/csv" choose={([file]) => importList.run(file)} />
+      <ErrorNotice error={importList.error} />
       <PagedList pages={pages}>
         {({ domain, rule }) => (
           <Row

@@ -1,12 +1,9 @@
-import { useMutation } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { Choice } from '../../components/forms/choice.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
-import { useReload } from '../../queries/api.ts'
 import { useHostRead } from '../../queries/host.ts'
-import { usePendingValue } from '../../queries/pending-value.ts'
-import { Choice } from './choice.tsx'
 import { PresenceSection } from './presence.tsx'
 import { PushSettings } from './push.tsx'
 
@@ -31,21 +28,15 @@ export function NotificationsSection() {
 function NotificationForm() {
   const text = useText()
   const host = useHost()
-  const { data, error } = useHostRead('notifications.get')
-  const set = useMutation({
-    mutationFn: (value: keyof typeof settingsOf) => host.call('notifications.set', settingsOf[value]),
-    onSettled: useReload('notifications.get'),
-  })
-  const [pending, save] = usePendingValue(set)
-  const failed = set.error ?? error
+  const { data, error, refetch } = useHostRead('notifications.get')
   return (
     <PageSection title={text('settings.notices')}>
       {data && (
         <Choice
-          name={text('settings.notices')}
+          label={text('settings.notices')}
           quiet
-          value={pending ?? (data.quiet ? 'none' : data.details ? 'details' : 'plain')}
-          change={save}
+          value={data.quiet ? 'none' : data.details ? 'details' : 'plain'}
+          save={(_, value) => host.call('notifications.set', settingsOf[value]).finally(refetch)}
           options={[
             { value: 'plain', label: text('settings.notices.plain'), more: text('settings.notices.plain.more') },
             { value: 'details', label: text('settings.notices.details'), more: text('settings.notices.details.more') },
@@ -53,7 +44,7 @@ function NotificationForm() {
           ]}
         />
       )}
-      {failed && <ErrorNotice error={failed} />}
+      <ErrorNotice error={error} />
     </PageSection>
   )
 }

@@ -1,14 +1,15 @@
 /** Web Push settings for this browser. */
 // biome-ignore lint/style/noRestrictedImports: also reads the browser's subscription.
-import { useMutation, useQuery } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { push } from '../../../node-core/contract/api/social/push.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useShownError } from '../../components/errors.ts'
+import { Choice } from '../../components/forms/choice.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { browserSubscription, canPush, PushRefused, subscribeBrowser } from '../../offline/push.ts'
-import { usePendingValue } from '../../queries/pending-value.ts'
-import { Choice } from './choice.tsx'
+import { useWrite } from '../../queries/write.ts'
 
 const modes = ['off', 'plain', 'content'] as const
 type Mode = (typeof modes)[number]
@@ -38,18 +39,13 @@ function PushForm() {
     },
   })
   const subscribe = useSubscribe()
-  const change = useMutation({
-    async mutationFn({ mode, publicKey }: { mode: Mode; publicKey: string }) {
-      if (mode === 'off') {
-        await call(push['push.unsubscribe'], {})
-        await (await browserSubscription())?.unsubscribe()
-        return
-      }
-      await subscribe(publicKey, mode === 'content')
-    },
-    onSettled: () => state.refetch(),
-  })
-  const [pending, save] = usePendingValue(change)
+  async function unsubscribe(): Promise<void> {
+    await call(push['push.unsubscribe'], {})
+    await (await browserSubscription())?.unsubscribe()
+  }
+  const change = useWrite((_, { mode, publicKey }: { mode: Mode; publicKey: string }) =>
+    (mode === 'off' ? unsubscribe() : subscribe(publicKey, mode === 'content')).finally(state.refetch),
+  )
   const { data } = state
   const error = change.error ?? state.error
   return (
@@ -57,9 +53,9 @@ function PushForm() {
       {data && (
         <Choice
           quiet
-          name={text('push.title')}
-          value={(pending ?? data).mode}
-          change={(mode) => save({ mode, publicKey: data.publicKey })}
+          label={text('push.title')}
+          value={(change.pending ?? data).mode}
+          change={(mode) => change.run({ mode, publicKey: data.publicKey })}
           options={modes.map((value) => ({ value, label: text(`push.${value}`), more: text(`push.${value}.more`) }))}
         />
       )}
@@ -68,7 +64,7 @@ function PushForm() {
           <p>{text('push.refused.service', { status: String(data.refused) })}</p>
         </Notice>
       )}
-      {error && <PushError error={error} />}
+      <PushError error={error} />
     </>
   )
 }
@@ -89,8 +85,9 @@ export function useSubscribe(): (publicKey: string, content: boolean) => Promise
   }
 }
 
-export function PushError({ error }: { error: Error }) {
+export function PushError({ error }: { error: unknown }) {
   const text = useText()
+  useShownError(error)
   if (!(error instanceof PushRefused)) return <ErrorNotice error={error} />
   return (
     <Notice kind="warning">

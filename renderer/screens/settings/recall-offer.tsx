@@ -1,16 +1,15 @@
-import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import type { AssistantReads } from '../../../node-core/contract/api/fields.ts'
 import { agentNames, agents, type Setup, type SetupPlan } from '../../../node-core/contract/api/library/agents.ts'
 import { programNames } from '../../../node-core/contract/api/library/watching.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { ReadsChoice } from '../../components/assistants/reads-choice.tsx'
 import { Button } from '../../components/button.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useAgentsChanged } from '../../queries/agents.ts'
-import { Option } from '../pair/option.tsx'
+import { useWrite } from '../../queries/write.ts'
 import css from './agent-setups.module.css'
 import { StayAvailable } from './devices/stay-available.tsx'
 
@@ -23,7 +22,6 @@ export const isSetUp = ({ programs }: SetupPlan): boolean => programs.every(({ i
 export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; kind?: 'plain' | 'primary'; done?(): void }) {
   const text = useText()
   const intl = useIntl()
-  const { call } = useClient()
   const [wantsImport, setImport] = useState(true)
   const [wantsReading, setReading] = useState(true)
   const [reads, setReads] = useState<AssistantReads>('sessions')
@@ -32,19 +30,18 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
   const missing = plan.programs.filter(({ installed, problem }) => !installed && !problem)
   const unwatched = plan.folders.filter(({ watched }) => !watched)
   const [isImporting, isReading] = [wantsImport && unwatched.length > 0, wantsReading && missing.length > 0]
-  const setUp = useMutation({
-    async mutationFn() {
+  const setUp = useWrite(
+    async (call) => {
       const { folders } = await call(agents['agents.set-up-all'], { programs: false, folders: isImporting })
       const added: Setup[] = []
       for (const { target } of isReading ? missing : [])
         added.push(await call(agents['agents.set-up'], { target, on: true, recall, reads }))
       return { folders, added, isImporting }
     },
-    onSuccess: () => done?.(),
-    onSettled: useAgentsChanged(),
-  })
+    { answered: () => done?.() },
+  )
   const { programs } = plan
-  const { folders = plan.folders, added = [] } = setUp.data ?? {}
+  const { folders = plan.folders, added = [] } = setUp.answer ?? {}
   const namesOf = (setups: readonly Setup[]): string => intl.formatList(setups.map(nameOf))
   const withSessions = unwatched.filter(({ sessions }) => sessions > 0)
   const sources = intl.formatList([...new Set(withSessions.map(({ program }) => programNames[program]))])
@@ -53,13 +50,13 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
   return (
     <div className={css.offer}>
       <div role="status">
-        {setUp.data?.isImporting && <p>{text('recall.importing')}</p>}
+        {setUp.answer?.isImporting && <p>{text('recall.importing')}</p>}
         {added.length > 0 && <p>{text('recall.done', { names: namesOf(added) })}</p>}
       </div>
-      {missing.length > 0 && !setUp.isSuccess && (
+      {missing.length > 0 && !setUp.isDone && (
         <>
           {unwatched.length > 0 && (
-            <Option
+            <Switch
               label={count > 0 ? text('recall.sessions', { count, sources }) : text('recall.sessions.new')}
               more={text(unwatched.some((one) => one.kind === 'exports') ? 'recall.exports' : 'recall.sessions.more')}
               checked={wantsImport}
@@ -67,7 +64,7 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
             />
           )}
           <div>
-            <Option
+            <Switch
               label={text('recall.offer', { names: namesOf(missing) })}
               more={text('recall.provider')}
               checked={wantsReading}
@@ -80,14 +77,13 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
               </div>
             )}
           </div>
-          <details>
-            <summary>{text('recall.paths')}</summary>
+          <Disclosure title={text('recall.paths')}>
             <pre className={css.file} dir="ltr">
               {[...new Set(paths.map(({ path }) => path))].join('\n')}
             </pre>
-          </details>
+          </Disclosure>
           <div>
-            <Button kind={kind} disabled={setUp.isPending || !(isImporting || isReading)} onClick={() => setUp.mutate()}>
+            <Button kind={kind} disabled={setUp.isPending || !(isImporting || isReading)} onClick={() => setUp.run()}>
               {text(isImporting === isReading ? 'recall.start' : isImporting ? 'readers.import.start' : 'recall.start.reading')}
             </Button>
           </div>
@@ -101,7 +97,7 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
             </p>
           ),
       )}
-      {setUp.error && <ErrorNotice error={setUp.error} />}
+      <ErrorNotice error={setUp.error} />
       {added.some((one) => one.target === 'codex' && one.recall) && <p>{text('recall.trust')}</p>}
       {added.length > 0 && <StayAvailable title={text('recall.open')} names={['startAtLogin']} />}
     </div>
@@ -110,5 +106,5 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
 
 export function RecallOption(props: { checked: boolean; change: (checked: boolean) => void }) {
   const text = useText()
-  return <Option label={text('recall.brief')} more={text('recall.brief.more')} {...props} />
+  return <Switch label={text('recall.brief')} more={text('recall.brief.more')} {...props} />
 }

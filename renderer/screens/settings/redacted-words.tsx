@@ -1,7 +1,8 @@
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
+import { TextArea } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
 import { PageSection } from '../../components/parts.tsx'
-import { Form, TextArea } from '../../components/social/controls.tsx'
 import { HideByDefault } from '../../components/social/hide-by-default.tsx'
 import { useSnapshot } from '../../queries/api.ts'
 

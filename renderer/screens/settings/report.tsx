@@ -4,9 +4,9 @@ import { asDid, type Did } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
-import { Modal } from '../../components/overlays/modal.tsx'
-import { useToast } from '../../components/overlays/toasts.tsx'
-import { ActionButton, Field, Form } from '../../components/social/controls.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { Field } from '../../components/forms/fields.tsx'
+import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import own from './report.module.css'
@@ -66,27 +66,25 @@ function Reported({ post, author }: { post: ReportedPost; author: Did | undefine
 /** Without `post` it asks for an address, because a complaint about a link usually comes from outside VIVIM. */
 export function TakeDown({ post, author }: { post?: string; author?: Did | undefined }) {
   const text = useText()
-  const toast = useToast()
   const [isOpen, setOpen] = useState(false)
   const title = text(post ? 'posts.takedown' : 'posts.takedown.address')
   return (
     <div>
       <Button onClick={() => setOpen(true)}>{title}</Button>
       {isOpen && (
-        <Modal title={title} close={() => setOpen(false)}>
-          <Form
-            submit={text('posts.takedown')}
-            action={async (call, field) => {
-              await call(reports['reports.take-down'], { post: post ?? field('post'), author, reason: field('reason') })
-              toast({ words: text('posts.takedown.done') })
-              setOpen(false)
-            }}
-          >
-            <p>{text('posts.takedown.text')}</p>
-            {!post && <Field label={text('social.audience.link')} name="post" required />}
-            <Field label={text('posts.takedown.reason')} name="reason" maxLength={MAX_REASON_LENGTH} />
-          </Form>
-        </Modal>
+        <FormDialog
+          title={title}
+          submit={text('posts.takedown')}
+          action={(call, field) =>
+            call(reports['reports.take-down'], { post: post ?? field('post'), author, reason: field('reason') })
+          }
+          confirm={() => text('posts.takedown.done')}
+          close={() => setOpen(false)}
+        >
+          <p>{text('posts.takedown.text')}</p>
+          {!post && <Field label={text('social.audience.link')} name="post" required />}
+          <Field label={text('posts.takedown.reason')} name="reason" limit={MAX_REASON_LENGTH} />
+        </FormDialog>
       )}
     </div>
   )

@@ -4,7 +4,7 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { formatBytes } from '../../components/format/bytes.ts'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import type { SavingState } from '../../queries/saving.ts'
 import css from './saving.module.css'
@@ -35,14 +35,9 @@ export function Saving({ currentState, children }: { currentState: SavingState; 
         {currentState.state === 'running' && <span className="visually-hidden">{text('settings.saving')}</span>}
         {currentState.state === 'done' && text('settings.saving.done', { size: formatBytes(currentState.bytes, intl) })}
       </p>
-      {currentState.state === 'failed' &&
-        (isVivimError(currentState.error) ? (
-          <ErrorNotice error={currentState.error} />
-        ) : (
-          <Notice kind="danger">
-            <p>{text('settings.saving.broken')}</p>
-          </Notice>
-        ))}
+      {currentState.state === 'failed' && (
+        <ErrorNotice error={currentState.error} words={!isVivimError(currentState.error) && text('settings.saving.broken')} />
+      )}
     </>
   )
 }

@@ -1,5 +1,5 @@
 import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
-import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { type ReactNode, useRef, useState } from 'react'
 import { Link } from 'wouter'
 import { backups } from '../../../node-core/contract/api/backups.ts'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
@@ -11,9 +11,9 @@ import dialog from '../../components/overlays/dialog.module.css'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { Pending } from '../../components/social/controls.tsx'
-import { useItems, useSnapshot, useWrite } from '../../queries/api.ts'
-import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
-import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
+import { useItems, useSnapshot } from '../../queries/api.ts'
+import { useScheduledBackups } from '../../queries/backup.ts'
+import { useWrite } from '../../queries/write.ts'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
@@ -22,20 +22,18 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
   const text = useText()
   const host = useHost()
   const { state } = useOwnerState()
-  const { data: plan, refetch } = useScheduledBackups()
-  const schedule = useSetBackupSchedule()
-  const [run, pending, error] = useAsyncAction()
+  const { data: plan } = useScheduledBackups()
+  // Without a folder, the desktop app asks for one.
+  const choose = useWrite(async (call, given: string | undefined) => {
+    const folder = given ?? (await host.call('folders.choose', undefined)).path
+    if (folder !== null && plan) await call(backups['backups.set-schedule'], { folder, every: plan.every, keep: plan.keep })
+  })
+  const { isPending: pending, error } = choose
   const [browsing, setBrowsing] = useState(false)
   const places = useItems(backups['backups.places'], { enabled: plan?.folder === null, fresh: true }).data
   const isNative = host.offers('folders.choose')
   if (!plan) return null
   const mayBrowse = isNative || (state && state !== 'elsewhere')
-  const choose = async (folder: string): Promise<void> =>
-    void (await schedule.mutateAsync({ folder, every: plan.every, keep: plan.keep }))
-  const chooseNatively = async (): Promise<void> => {
-    const { path } = await host.call('folders.choose', undefined)
-    if (path !== null) await choose(path)
-  }
   return (
     <>
       <p role="status">
@@ -46,17 +44,11 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
           </bdi>
         )}
       </p>
-      <ActionError error={error} />
+      <ErrorNotice error={error} />
       <Actions>
         {plan.folder === null &&
           places?.map(({ name, path }, at) => (
-            <Button
-              key={path}
-              kind={at === 0 ? kind : 'plain'}
-              title={path}
-              disabled={pending}
-              onClick={() => run(() => choose(path))}
-            >
+            <Button key={path} kind={at === 0 ? kind : 'plain'} title={path} disabled={pending} onClick={() => choose.run(path)}>
               {text('protect.place', { name })}
             </Button>
           ))}
@@ -64,7 +56,7 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
           <Button
             kind={plan.folder === null && places?.length === 0 ? kind : 'plain'}
             disabled={pending}
-            onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}
+            onClick={() => (isNative ? choose.run(undefined) : setBrowsing(true))}
           >
             {text(plan.folder === null ? 'welcome.folder' : 'welcome.folder.change')}
           </Button>
@@ -76,7 +68,7 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
       {browsing && (
         <Modal title={text('welcome.folder')} close={() => setBrowsing(false)}>
           <OwnerGate>
-            <FolderList chosen={() => refetch().then(() => setBrowsing(false))} />
+            <FolderList chosen={() => setBrowsing(false)} />
           </OwnerGate>
           <div className={dialog.actions}>
             <Button onClick={() => setBrowsing(false)}>{text('app.cancel')}</Button>
@@ -87,16 +79,15 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
   )
 }
 
-function FolderList({ chosen }: { chosen: () => Promise<void> }) {
+function FolderList({ chosen }: { chosen: () => void }) {
   const text = useText()
-  const checkProof = useProofCheck()
   const [trail, setTrail] = useState<string[]>([])
   const heading = useRef<HTMLParagraphElement>(null)
   const path = trail.at(-1)
   const folders = useSnapshot('folders', firstRun['first-run.folders'], { path }, { keepPrevious: true })
   const { data, error, isPlaceholderData } = folders
-  useEffect(() => checkProof(error), [error, checkProof])
-  const use = useWrite(firstRun['first-run.back-up'], { onSuccess: chosen, onError: checkProof })
+  useProofCheck(error)
+  const use = useWrite(firstRun['first-run.back-up'], { done: chosen })
   if (!data)
     return (
       <>
@@ -128,8 +119,8 @@ function FolderList({ chosen }: { chosen: () => Promise<void> }) {
         {data.folders.map((folder) => row(folder.name, folder.path, Folder))}
       </div>
       <p className={css.soft}>{text('welcome.folder.hint')}</p>
-      {use.isError && <ErrorNotice error={use.error} />}
-      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.mutate({ path: data.path })}>
+      <ErrorNotice error={use.error} />
+      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.run({ path: data.path })}>
         {text('welcome.folder.use')}
       </Button>
     </div>

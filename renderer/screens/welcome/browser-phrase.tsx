@@ -5,14 +5,15 @@ import { recoverySheet, SHEET_NAME } from '../../../node-core/contract/recovery-
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { InputError } from '../../components/errors.ts'
+import { Field } from '../../components/forms/fields.tsx'
+import { Form } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
-import { Field } from '../../components/social/controls.tsx'
-import { useReload, useWrite } from '../../queries/api.ts'
 import { useScheduledBackups } from '../../queries/backup.ts'
-import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
+import { useWrite } from '../../queries/write.ts'
+import { OwnerGate, useOwnerState } from './owner-gate.tsx'
 import { PrintSheet } from './print-sheet.tsx'
 import css from './welcome.module.css'
 
@@ -50,16 +51,15 @@ function Steps({ kind }: { kind: 'plain' | 'primary' }) {
   const { locale } = useIntl()
   const backups = useScheduledBackups().data?.folder ?? null
   const [asked, setAsked] = useState<number[]>()
-  // Not cached: the phrase is forgotten when the screen closes.
-  const show = useWrite(firstRun['first-run.phrase'], { onError: useProofCheck(), gcTime: 0 })
-  const words = show.data?.phrase.split(' ')
+  const show = useWrite(firstRun['first-run.phrase'])
+  const words = show.answer?.phrase.split(' ')
   if (words && asked) return <Check words={words} asked={asked} back={() => setAsked(undefined)} />
   if (!words)
     return (
       <>
-        {show.isError && <ErrorNotice error={show.error} />}
+        <ErrorNotice error={show.error} />
         <Actions>
-          <Button kind={kind} disabled={show.isPending} onClick={() => show.mutate({})}>
+          <Button kind={kind} aria-busy={show.isPending} onClick={() => show.run({})}>
             {text('settings.keys.words.app.show')}
           </Button>
         </Actions>
@@ -96,52 +96,31 @@ function Steps({ kind }: { kind: 'plain' | 'primary' }) {
 
 function Check({ words, asked, back }: { words: readonly string[]; asked: readonly number[]; back: () => void }) {
   const text = useText()
-  const [wrong, setWrong] = useState<number>()
-  const confirm = useWrite(firstRun['first-run.confirm'], {
-    onError: useProofCheck(),
-    onSuccess: useReload('account', 'status'),
-    gcTime: 0,
-  })
   return (
-    <form
-      className={css.identity}
-      onSubmit={handleSubmit((event) => {
-        const typed = new FormData(event.currentTarget)
-        const mistake = asked.find(
-          (index) =>
-            String(typed.get(String(index)))
-              .trim()
-              .toLowerCase() !== words[index],
-        )
-        setWrong(mistake)
-        if (mistake === undefined) confirm.mutate({ phrase: words.join(' ') })
-      })}
-    >
-      <p>{text('welcome.phrase.check')}</p>
-      {asked.map((index, place) => (
-        <Field
-          key={index}
-          ref={place === 0 ? focus : undefined}
-          required
-          name={String(index)}
-          dir="ltr"
-          spellCheck={false}
-          autoCapitalize="none"
-          label={text('welcome.phrase.word', { number: index + 1 })}
-        />
-      ))}
-      {wrong !== undefined && (
-        <Notice kind="danger">
-          <p>{text('welcome.phrase.wrong', { number: wrong + 1 })}</p>
-        </Notice>
-      )}
-      {confirm.isError && <ErrorNotice error={confirm.error} />}
-      <Actions>
-        <Button kind="primary" type="submit" disabled={confirm.isPending}>
-          {text('settings.keys.words.app.confirm')}
-        </Button>
-        <Button onClick={back}>{text('welcome.phrase.again')}</Button>
-      </Actions>
-    </form>
+    <div className={css.identity}>
+      <Form
+        submit={text('settings.keys.words.app.confirm')}
+        action={async (call, field) => {
+          const wrong = asked.find((index) => field(String(index)).toLowerCase() !== words[index])
+          if (wrong !== undefined) throw new InputError(text('welcome.phrase.wrong', { number: wrong + 1 }))
+          await call(firstRun['first-run.confirm'], { phrase: words.join(' ') })
+        }}
+        buttons={<Button onClick={back}>{text('welcome.phrase.again')}</Button>}
+      >
+        <p>{text('welcome.phrase.check')}</p>
+        {asked.map((index, place) => (
+          <Field
+            key={index}
+            ref={place === 0 ? focus : undefined}
+            required
+            name={String(index)}
+            dir="ltr"
+            spellCheck={false}
+            autoCapitalize="none"
+            label={text('welcome.phrase.word', { number: index + 1 })}
+          />
+        ))}
+      </Form>
+    </div>
   )
 }

@@ -7,13 +7,15 @@ import { isComputerLink } from '../../../node-core/contract/pairing.ts'
 import { MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
-import { Field, TextArea } from '../../components/social/controls.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { Field, TextArea } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import { saveName } from '../../components/social/save-name.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
-import { useAction, useProfile } from '../../queries/social.ts'
+import { useProfile } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { acceptInvite, canAskAnyway } from '../network/accept-invite.ts'
 import { ConnectConsent, useNetworkStatus } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
@@ -35,7 +37,21 @@ export function IdentityStep({ next, finish }: Props) {
   const isHosted = useIsHostedUser()
   const status = useNetworkStatus().data
   const linked = new URLSearchParams(useSearch()).get('invite')
-  const { mutate, reset, error, isPending } = useAction()
+  const save = useWrite(async (call, { name }: { name: string; after(): void }) => await saveName(call, name), {
+    done: (_, { after }) => after(),
+  })
+  const join = useWrite(
+    async (call, { ask }: { ask: boolean }) => {
+      await saveName(call, name)
+      return await acceptInvite(
+        call,
+        () => call(invites['invites.accept'], { text: invite ?? '', ...(ask && { ask }) }),
+        mayConnect,
+      )
+    },
+    { answered: ({ id }) => setInviter(id) },
+  )
+  const isPending = save.isPending || join.isPending
   const [typedName, setName] = useState<string>()
   const [invite, setInvite] = useState(linked ? `vivim://invite/${linked}` : undefined)
   const [inviter, setInviter] = useState<string>()
@@ -44,7 +60,7 @@ export function IdentityStep({ next, finish }: Props) {
   const hasInvite = invite !== undefined
   const isWaiting = connection !== undefined && (connection.state !== 'failed' || connection.asked === true)
   const accepts = Boolean(invite?.trim()) && !isComputerLink(invite ?? '') && !isWaiting
-  const ask = canAskAnyway(error)
+  const ask = canAskAnyway(join.error)
   /** Whether accepting may connect over the internet. The form then says what that means. */
   const mayConnect = hasInvite && status?.mode === 'off' && !status.torOnly
 
@@ -54,24 +70,17 @@ export function IdentityStep({ next, finish }: Props) {
     if (friend) finish(profilePath(friend))
   }, [friend, finish])
 
-  const saveThen = (onSuccess: () => void): void =>
-    name.trim() ? mutate((call) => saveName(call, name), { onSuccess }) : onSuccess()
+  const saveThen = (after: () => void): void => (name.trim() ? void save.run({ name, after }) : after())
   function submit(): void {
-    if (isPending) return
     if (invite && isComputerLink(invite)) {
       setPendingNode({ url: invite, code: '' })
       navigate('/join')
     } else if (!accepts) saveThen(next)
-    else
-      mutate(async (call) => {
-        await saveName(call, name)
-        const accept = () => call(invites['invites.accept'], { text: invite ?? '', ...(ask && { ask }) })
-        setInviter((await acceptInvite(call, accept, mayConnect)).id)
-      })
+    else void join.run({ ask })
   }
 
   return (
-    <form className={css.first} onSubmit={handleSubmit(submit)}>
+    <PlainForm className={css.first} busy={isPending} onSubmit={submit}>
       {!hasInvite && <Purposes />}
       <p className={hasInvite ? css.lead : undefined}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
@@ -80,7 +89,7 @@ export function IdentityStep({ next, finish }: Props) {
           required={accepts && !profile}
           pattern=".*\S.*"
           autoFocus={!linked}
-          maxLength={MAX_NAME_LENGTH}
+          limit={MAX_NAME_LENGTH}
           value={name}
           onChange={(event) => setName(event.target.value)}
         />
@@ -88,18 +97,20 @@ export function IdentityStep({ next, finish }: Props) {
           <TextArea
             label={text('welcome.invite.paste')}
             autoFocus={!linked}
-            maxLength={MAX_PASTED_LENGTH}
+            limit={MAX_PASTED_LENGTH}
             readOnly={isWaiting}
             value={invite}
             onChange={(event) => {
               setInvite(event.target.value)
-              if (ask) reset()
+              if (ask) join.reset()
             }}
           />
         )}
         {hasInvite && !isWaiting && <OpenInviteFile before={saveThen} />}
       </div>
-      <ErrorSubject value="invite">{error && <ErrorNotice error={error} />}</ErrorSubject>
+      <ErrorSubject value="invite">
+        <ErrorNotice error={join.error ?? save.error} />
+      </ErrorSubject>
       {hasInvite && (
         <div role="status" className={css.progress}>
           {isPending && accepts ? (
@@ -130,7 +141,7 @@ export function IdentityStep({ next, finish }: Props) {
           {text('welcome.skip-all')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }
 

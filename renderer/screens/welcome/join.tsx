@@ -7,10 +7,10 @@ import { isComputerLink } from '../../../node-core/contract/pairing.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { TextArea } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
-import { TextArea } from '../../components/social/controls.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { type JoinState, useJoin } from '../../queries/join.ts'
 import { useProfile } from '../../queries/social.ts'
@@ -42,7 +42,7 @@ export default function Join() {
       ) : isElsewhere ? (
         <p>{text('nodes.join.elsewhere')}</p>
       ) : (
-        <form className={css.first} onSubmit={handleSubmit(() => start(link, merges))}>
+        <PlainForm className={css.first} onSubmit={() => start(link, merges)}>
           <p className={css.lead}>{text('nodes.join.how')}</p>
           <TextArea
             label={text('nodes.join.link')}
@@ -50,7 +50,7 @@ export default function Join() {
             autoFocus
             dir="ltr"
             spellCheck={false}
-            maxLength={4000}
+            limit={4000}
             value={link}
             onChange={({ target }) => setLink(target.value)}
           />
@@ -66,7 +66,7 @@ export default function Join() {
           <p>
             {text('nodes.join.lost')} <Link href="/restore">{text('restore.link')}</Link>
           </p>
-        </form>
+        </PlainForm>
       )}
     </Page>
   )
@@ -115,10 +115,5 @@ function explain(link: string, error: unknown): MessageId | undefined {
 function Failure({ link, error }: { link: string; error: unknown }) {
   const text = useText()
   const message = explain(link, error)
-  if (!message) return <ErrorNotice error={error} />
-  return (
-    <Notice kind="danger">
-      <p>{text(message)}</p>
-    </Notice>
-  )
+  return <ErrorNotice error={error} words={message && text(message)} />
 }

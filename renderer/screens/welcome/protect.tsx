@@ -1,4 +1,5 @@
 import { Link } from 'wouter'
+import { backups } from '../../../node-core/contract/api/backups.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
@@ -6,8 +7,9 @@ import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { useAccount } from '../../queries/account.ts'
-import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
+import { useScheduledBackups } from '../../queries/backup.ts'
 import { useProblems } from '../../queries/problems.ts'
+import { useWrite } from '../../queries/write.ts'
 import { PhraseSteps } from '../settings/keys/phrase-steps.tsx'
 import { BackupFolder } from './backup-folder.tsx'
 
@@ -16,7 +18,7 @@ export default function Protect() {
   const text = useText()
   const { data: account } = useAccount()
   const { data: plan } = useScheduledBackups()
-  const decline = useSetBackupSchedule()
+  const decline = useWrite(backups['backups.set-schedule'])
   const isAsked = useProblems()?.some(({ kind }) => kind === 'no-backup')
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
@@ -25,12 +27,12 @@ export default function Protect() {
         <PageSection title={text('settings.backup.own')}>
           <BackupFolder kind={isAsked ? 'primary' : 'plain'}>
             {isAsked && (
-              <Button kind="quiet" onClick={() => decline.mutate({ folder: null, every: plan.every, keep: plan.keep })}>
+              <Button kind="quiet" onClick={() => decline.run({ folder: null, every: plan.every, keep: plan.keep })}>
                 {text('protect.decline')}
               </Button>
             )}
           </BackupFolder>
-          {decline.error && <ErrorNotice error={decline.error} />}
+          <ErrorNotice error={decline.error} />
         </PageSection>
       )}
       <PageSection title={text('protect.sheet')}>

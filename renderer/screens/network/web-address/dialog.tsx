@@ -7,14 +7,16 @@ import { includesLevel } from '../../../../node-core/contract/tunnel.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useCapability } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { ActionButton, Fold, Pending } from '../../../components/social/controls.tsx'
+import { Pending } from '../../../components/social/controls.tsx'
 import css from '../../../components/social/social.module.css'
 import { useRead } from '../../../queries/api.ts'
 import { useHomeServers } from '../../../queries/devices.ts'
 import { useTunnel } from '../../../queries/web-address.ts'
-import { Choice } from '../../settings/choice.tsx'
 import { useNetworkStatus } from '../connect.tsx'
 import { AdvancedSetup, isOverlay } from './advanced.tsx'
 import { Install, type Programs, programNames } from './install.tsx'
@@ -89,7 +91,7 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
       {about}
       <Choice
         quiet
-        name={text('address.kind')}
+        label={text('address.kind')}
         value={provider}
         change={setProvider}
         options={offered.map((value) => ({
@@ -115,7 +117,7 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
           action={(call) => call(tunnel['tunnel.up'], choiceFor(purpose, { provider }))}
         />
       </div>
-      <Fold title={text(forApps ? 'address.advanced.apps' : 'address.advanced')}>{advanced}</Fold>
+      <Disclosure title={text(forApps ? 'address.advanced.apps' : 'address.advanced')}>{advanced}</Disclosure>
     </>
   )
 }

@@ -3,8 +3,8 @@ import { useState } from 'react'
 import { tunnel } from '../../../../node-core/contract/api/tunnel.ts'
 import { type AddressLevel, addressLevels, type TunnelChoice } from '../../../../node-core/contract/tunnel.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { Form } from '../../../components/social/controls.tsx'
-import { Choice } from '../../settings/choice.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { Form } from '../../../components/forms/form.tsx'
 
 /** `apps` are the providers' apps, which need a lasting address on the public web. */
 export type Purpose = 'phone' | 'apps' | 'links' | 'profile'
@@ -43,7 +43,7 @@ export function LevelChoice(props: { value: AddressLevel; change: (level: Addres
   const text = useText()
   return (
     <Choice
-      name={text('address.level')}
+      label={text('address.level')}
       {...props}
       options={addressLevels.map((value) => ({
         value,

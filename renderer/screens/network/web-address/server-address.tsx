@@ -4,12 +4,11 @@ import { type HomeServer, servers } from '../../../../node-core/contract/api/ser
 import { type AddressLevel, includesLevel } from '../../../../node-core/contract/tunnel.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
+import { Field } from '../../../components/forms/fields.tsx'
+import { PlainForm } from '../../../components/forms/form.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
-import { Field } from '../../../components/social/controls.tsx'
-import { useWrite } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { ServerError } from '../../settings/devices/server-error.tsx'
 import { LevelChoice } from './level.tsx'
 
@@ -27,7 +26,7 @@ export function ServerAddress({ server, needed, close }: { server: HomeServer; n
   const isSaved = web?.url === url && web.level === level && !set.isPending
   const isDone = isSaved && web.reachability === 'reachable'
   return (
-    <form className={fields.form} onSubmit={handleSubmit(() => (isDone ? close() : set.mutate({ device, url, level })))}>
+    <PlainForm busy={set.isPending} onSubmit={() => (isDone ? close() : set.run({ device, url, level }))}>
       <p>
         {text('server.web.how', { name })} <bdi dir="ltr">{`https://${address}`}</bdi>
       </p>
@@ -50,17 +49,17 @@ export function ServerAddress({ server, needed, close }: { server: HomeServer; n
         </Notice>
       )}
       <p role="status">{set.isPending ? text('address.checking') : isSaved && text(`tunnel.up.${web.reachability}`)}</p>
-      {set.error && <ServerError error={set.error} />}
+      <ServerError error={set.error} />
       <div className={dialog.actions}>
         {web && (
-          <Button disabled={set.isPending} onClick={() => set.mutate({ device, url: null })}>
+          <Button aria-busy={set.isPending} onClick={() => set.run({ device, url: null })}>
             {text('tunnel.off')}
           </Button>
         )}
-        <Button type="submit" kind="primary" disabled={set.isPending}>
+        <Button type="submit" kind="primary" aria-busy={set.isPending}>
           {text(isDone ? 'app.done' : isSaved ? 'tunnel.check' : 'server.web.save')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }

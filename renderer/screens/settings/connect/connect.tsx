@@ -1,14 +1,16 @@
 import { useState } from 'react'
 import type { ConnectorAddress, ConnectorStatus } from '../../../../node-core/contract/api/connectors.ts'
+import { connectors } from '../../../../node-core/contract/api/connectors.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, HelpText, Page, PageSection } from '../../../components/parts.tsx'
-import { useChangeConnectors, useConnectorAddress, useConnectors } from '../../../queries/connectors.ts'
+import { useConnectorAddress, useConnectors } from '../../../queries/connectors.ts'
 import { useTokens } from '../../../queries/tokens.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import { TokenEntry } from '../devices/tokens.tsx'
 import css from './connect.module.css'
@@ -52,7 +54,7 @@ export default function ConnectSection() {
 
 function Start({ status, url, readers }: { status: ConnectorStatus; url: string } & Pick<ConnectorAddress, 'readers'>) {
   const text = useText()
-  const open = useChangeConnectors('connectors.open')
+  const open = useWrite(connectors['connectors.open'], { answered: () => setEarlier(undefined) })
   const [hasWaited, setWaited] = useState(false)
   if (status.openUntil !== null && !hasWaited) setWaited(true)
   /** The connections from before the approval. A new one proves that the app has finished. */
@@ -75,15 +77,11 @@ function Start({ status, url, readers }: { status: ConnectorStatus; url: string 
         <li>{text('connect.awake')}</li>
       </ul>
       <Actions>
-        <Button
-          kind="primary"
-          disabled={open.isPending}
-          onClick={() => open.mutate({}, { onSuccess: () => setEarlier(undefined) })}
-        >
+        <Button kind="primary" aria-busy={open.isPending} onClick={() => open.run({})}>
           {text(status.connections.length > 0 ? 'connect.another' : 'connect.start')}
         </Button>
       </Actions>
-      {open.error && <ErrorNotice error={open.error} />}
+      <ErrorNotice error={open.error} />
       <HelpText>{text('connect.untested')}</HelpText>
     </>
   )
@@ -91,7 +89,6 @@ function Start({ status, url, readers }: { status: ConnectorStatus; url: string 
 
 function Connections({ status: { connections } }: { status: ConnectorStatus }) {
   const text = useText()
-  const turnOff = useChangeConnectors('connectors.turn-off')
   const [asking, setAsking] = useState(false)
   // A paired phone may not manage tokens. It can still turn everything off.
   const canRevoke = useTokens(false).isSuccess
@@ -110,17 +107,16 @@ function Connections({ status: { connections } }: { status: ConnectorStatus }) {
         <Button onClick={() => setAsking(true)}>{text('connect.off')}</Button>
       </Actions>
       {asking && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
+          kind="danger"
           title={text('connect.title')}
-          action={text('connect.off')}
-          danger
-          busy={turnOff.isPending}
-          confirm={() => turnOff.mutate({})}
+          submit={text('connect.off')}
+          action={(call) => call(connectors['connectors.turn-off'], {})}
           close={() => setAsking(false)}
         >
           <p>{text('connect.off.text')}</p>
-          {turnOff.error && <ErrorNotice error={turnOff.error} />}
-        </Confirm>
+        </FormDialog>
       )}
     </PageSection>
   )

@@ -1,14 +1,15 @@
 import { useState } from 'react'
 import type { ConnectorRequest } from '../../../../node-core/contract/api/connectors.ts'
+import { connectors } from '../../../../node-core/contract/api/connectors.ts'
 import type { AssistantReads } from '../../../../node-core/contract/api/fields.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { ReadsChoice } from '../../../components/assistants/reads-choice.tsx'
 import { Button } from '../../../components/button.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { useChangeConnectors } from '../../../queries/connectors.ts'
-import { Option } from '../../pair/option.tsx'
+import { useWrite } from '../../../queries/write.ts'
 import css from './connect.module.css'
 
 /** Asks whether an app gets access, and to what. */
@@ -17,9 +18,11 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
   const text = useText()
   const [reads, setReads] = useState<AssistantReads>('sessions')
   const [save, setSave] = useState(false)
-  const answer = useChangeConnectors('connectors.answer')
-  // The approval ends the ten minutes and so unmounts this dialog, after which `mutate` would call nothing back.
-  const approve = (): void => void answer.mutateAsync({ number, approve: true, reads, save }).then(props.approved, () => {})
+  // The approval ends the ten minutes, which can remove this dialog before the answer arrives.
+  const answer = useWrite(connectors['connectors.answer'], {
+    answered: (_, { approve }) => (approve ? props.approved() : close()),
+  })
+  const isBusy = answer.isPending
   return (
     <Modal title={text('connect.ask')} close={close}>
       <dl className={css.request}>
@@ -34,7 +37,7 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
       </dl>
       <p>{text('connect.ask.own')}</p>
       <ReadsChoice value={reads} change={setReads} />
-      <Option label={text('connect.save')} more={text('connect.save.more')} checked={save} change={setSave} />
+      <Switch label={text('connect.save')} more={text('connect.save.more')} checked={save} change={setSave} />
       <div role="status" className={css.outcome}>
         {save && reads === 'sessions' && (
           <Notice>
@@ -42,12 +45,12 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
           </Notice>
         )}
       </div>
-      {answer.error && <ErrorNotice error={answer.error} />}
+      <ErrorNotice error={answer.error} />
       <div className={dialog.actions}>
-        <Button disabled={answer.isPending} onClick={() => answer.mutate({ number, approve: false }, { onSuccess: close })}>
+        <Button disabled={isBusy} onClick={() => answer.run({ number, approve: false })}>
           {text('connect.refuse')}
         </Button>
-        <Button kind="primary" disabled={answer.isPending} onClick={approve}>
+        <Button kind="primary" disabled={isBusy} onClick={() => answer.run({ number, approve: true, reads, save })}>
           {text('connect.allow')}
         </Button>
       </div>

@@ -6,10 +6,10 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
-import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import { PlainForm } from '../../../components/forms/form.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import { HelpText } from '../../../components/parts.tsx'
-import { useWrite } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import css from './connect.module.css'
 import { Consent } from './consent.tsx'
 
@@ -30,7 +30,10 @@ export function Steps({ url, until, approved }: { url: string; until: number; ap
   const text = useText()
   const intl = useIntl()
   const [typed, setTyped] = useState('')
-  const find = useWrite(connectors['connectors.find'], { gcTime: 0 })
+  const find = useWrite(
+    async (call, number: string) => ({ number, request: await call(connectors['connectors.find'], { number }) }),
+    { reload: false },
+  )
   const number = digitsIn(typed)
   function close(): void {
     find.reset()
@@ -51,7 +54,7 @@ export function Steps({ url, until, approved }: { url: string; until: number; ap
           <HelpText>{text('connect.step.chatgpt')}</HelpText>
         </li>
         <li>
-          <form autoComplete="off" onSubmit={handleSubmit(() => find.mutate({ number }))}>
+          <PlainForm autoComplete="off" onSubmit={() => find.run(number)}>
             <p>{text('connect.step.number')}</p>
             <div className={css.row}>
               <input
@@ -59,7 +62,6 @@ export function Steps({ url, until, approved }: { url: string; until: number; ap
                 aria-label={text('connect.number')}
                 dir="ltr"
                 inputMode="numeric"
-                maxLength={12}
                 value={typed}
                 onChange={({ target }) => setTyped(target.value)}
               />
@@ -67,16 +69,12 @@ export function Steps({ url, until, approved }: { url: string; until: number; ap
                 {text('address.continue')}
               </Button>
             </div>
-          </form>
-          {isVivimError(find.error, 'not-found') ? (
-            <Notice kind="danger">{text('connect.number.unknown')}</Notice>
-          ) : (
-            find.error && <ErrorNotice error={find.error} />
-          )}
+          </PlainForm>
+          <ErrorNotice error={find.error} words={isVivimError(find.error, 'not-found') && text('connect.number.unknown')} />
           <HelpText>{text('connect.until', { time: intl.formatTime(until) })}</HelpText>
         </li>
       </ol>
-      {find.data && <Consent number={find.variables.number} request={find.data} approved={approved} close={close} />}
+      {find.answer && <Consent {...find.answer} approved={approved} close={close} />}
     </>
   )
 }

@@ -2,13 +2,12 @@ import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { backups } from '../../../../node-core/contract/api/backups.ts'
 import { firstRun } from '../../../../node-core/contract/api/first-run.ts'
-import { isVivimError } from '../../../../node-core/contract/errors.ts'
-import { useClient } from '../../../app/client-context.tsx'
+import { ignoreErrors } from '../../../../node-core/contract/errors.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { Field } from '../../../components/forms/fields.tsx'
 import { Actions } from '../../../components/parts.tsx'
-import { Field } from '../../../components/social/controls.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
 import { OwnerGate } from '../../welcome/owner-gate.tsx'
@@ -19,7 +18,6 @@ export function CheckBackup() {
   const text = useText()
   const intl = useIntl()
   const host = useHost()
-  const { call } = useClient()
   // The desktop app asks for the file in a dialog of its own.
   const isDesktop = host.offers('backups.check')
   const [typedPath, setPath] = useState<string>()
@@ -27,21 +25,26 @@ export function CheckBackup() {
   const [announcement, setAnnouncement] = useState('')
   const schedule = useRead(backups['backups.schedule'], {}, { enabled: typing && !isDesktop }).data
   const path = typedPath ?? schedule?.folder ?? ''
-  const give = async (phrase: string) => {
-    setAnnouncement(text('settings.backup.check.reading'))
-    try {
-      const { created } = await (isDesktop
-        ? host.call('backups.check', { phrase })
-        : call(firstRun['first-run.check-backup'], { path: path.trim(), phrase }))
-      const when = intl.formatDate(created, { dateStyle: 'long', timeStyle: 'short' })
-      setAnnouncement(text('settings.backup.check.good', { when }))
-      setTyping(false)
-    } catch (error) {
-      setAnnouncement('')
-      // Cancelling is not an error.
-      if (!isVivimError(error, 'cancelled')) throw error
-    }
-  }
+  const close = () => setTyping(false)
+  const form = (
+    <PhraseForm
+      action={text(isDesktop ? 'restore.file' : 'settings.backup.check.button')}
+      give={async (call, phrase) => {
+        setAnnouncement(text('settings.backup.check.reading'))
+        const check = isDesktop
+          ? host.call('backups.check', { phrase })
+          : call(firstRun['first-run.check-backup'], { path: path.trim(), phrase })
+        return await check.catch(ignoreErrors('cancelled')).finally(() => setAnnouncement(''))
+      }}
+      done={(backup) => {
+        if (!backup) return
+        const when = intl.formatDate(backup.created, { dateStyle: 'long', timeStyle: 'short' })
+        setAnnouncement(text('settings.backup.check.good', { when }))
+        close()
+      }}
+      close={close}
+    />
+  )
   return (
     <>
       {typing && <p>{text('settings.backup.check.app')}</p>}
@@ -53,10 +56,10 @@ export function CheckBackup() {
             value={path}
             onChange={({ target }) => setPath(target.value)}
           />
-          <PhraseForm action={text('settings.backup.check.button')} give={give} close={() => setTyping(false)} />
+          {form}
         </OwnerGate>
       ) : typing ? (
-        <PhraseForm action={text('restore.file')} give={give} close={() => setTyping(false)} />
+        form
       ) : (
         <Actions>
           <Button onClick={() => setTyping(true)}>{text('settings.backup.check.button')}</Button>

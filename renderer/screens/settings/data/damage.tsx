@@ -1,16 +1,15 @@
-import { useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Link } from 'wouter'
 import { backups } from '../../../../node-core/contract/api/backups.ts'
 import { damage } from '../../../../node-core/contract/api/damage.ts'
-import { useClient } from '../../../app/client-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { FolderField } from '../../../components/forms/folder-field.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions } from '../../../components/parts.tsx'
-import { useRead, useWrite } from '../../../queries/api.ts'
+import { useRead } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
 import css from './damage.module.css'
 
@@ -19,13 +18,10 @@ const MAX_LISTED = 10
 /** Names the damaged data, and repairs it. It asks for the recovery phrase only if a backup is needed. */
 export function DamageRepair({ isDamaged }: { isDamaged: boolean }) {
   const text = useText()
-  const { call } = useClient()
-  const queries = useQueryClient()
-  const onSettled = () => queries.invalidateQueries()
   const { data: list } = useRead(damage['damage.list'], {}, { enabled: isDamaged })
   const { data: schedule } = useRead(backups['backups.schedule'], {}, { enabled: isDamaged })
-  const repair = useWrite(damage['damage.repair'], { onSettled })
-  const accept = useWrite(damage['damage.accept'], { onSettled })
+  const repair = useWrite(damage['damage.repair'])
+  const accept = useWrite(damage['damage.accept'], { done: () => close(), failed: () => close() })
   const [step, setStep] = useState<'backup' | 'searched' | 'accept'>()
   const [typedPath, setPath] = useState<string>()
   const path = typedPath ?? schedule?.folder ?? ''
@@ -33,13 +29,10 @@ export function DamageRepair({ isDamaged }: { isDamaged: boolean }) {
   const error = repair.error ?? accept.error
   const { items = [], total = 0 } = list ?? {}
 
-  // Not a mutation, whose cache would keep the phrase.
-  async function fromBackup(phrase: string): Promise<void> {
-    await call(damage['damage.repair'], { backup: { path: path.trim(), phrase } }).finally(onSettled)
-    setStep('searched')
-  }
-
-  if (!isDamaged) return !repair.isIdle && accept.isIdle && <p role="status">{text('damage.repaired')}</p>
+  if (!isDamaged)
+    return (
+      (repair.isPending || repair.isDone) && !accept.isPending && !accept.isDone && <p role="status">{text('damage.repaired')}</p>
+    )
   return (
     <section className={css.damage} aria-label={text('damage.title')}>
       <h3>{text('damage.title')}</h3>
@@ -65,37 +58,42 @@ export function DamageRepair({ isDamaged }: { isDamaged: boolean }) {
             value={path}
             change={setPath}
           />
-          <PhraseForm action={text('damage.backup')} give={fromBackup} close={close} />
+          <PhraseForm
+            action={text('damage.backup')}
+            give={(call, phrase) => call(damage['damage.repair'], { backup: { path: path.trim(), phrase } })}
+            done={() => setStep('searched')}
+            close={close}
+          />
         </div>
-      ) : repair.isSuccess ? (
+      ) : repair.isDone ? (
         <>
           <p role="status">{text(step === 'searched' ? 'damage.backup.lacks' : 'damage.left')}</p>
           <Actions>
             <Button kind="primary" onClick={() => setStep('backup')}>
               {text('damage.backup')}
             </Button>
-            <Button disabled={accept.isPending} onClick={() => setStep('accept')}>
+            <Button aria-busy={accept.isPending} onClick={() => setStep('accept')}>
               {text('damage.accept')}
             </Button>
           </Actions>
         </>
       ) : (
         <Actions>
-          <Button kind="primary" disabled={repair.isPending} onClick={() => repair.mutate({})}>
+          <Button kind="primary" aria-busy={repair.isPending} onClick={() => repair.run({})}>
             {text('problems.damage.action')}
           </Button>
           {repair.isPending && <progress aria-label={text('problems.damage.action')} />}
         </Actions>
       )}
-      {error && <ErrorNotice error={error} />}
-      {(error || step === 'searched') && <Link href="/restore">{text('restore.title')}</Link>}
+      <ErrorNotice error={error} />
+      {(Boolean(error) || step === 'searched') && <Link href="/restore">{text('restore.title')}</Link>}
       {step === 'accept' && (
         <Confirm
           danger
           title={text('damage.accept')}
           action={text('damage.accept')}
           busy={accept.isPending}
-          confirm={() => accept.mutate({ total }, { onSettled: close })}
+          confirm={() => accept.run({ total })}
           close={close}
         >
           {text('damage.accept.warning')}

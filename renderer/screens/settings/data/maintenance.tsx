@@ -1,8 +1,10 @@
+import { store } from '../../../../node-core/contract/api/store.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Actions } from '../../../components/parts.tsx'
-import { useMaintenance, useRedate } from '../../../queries/maintenance.ts'
+import { useMaintenance } from '../../../queries/maintenance.ts'
 import css from '../saving.module.css'
 
 /** Maximum problems to list. There can be thousands. */
@@ -49,15 +51,9 @@ export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
 /** Fixes timestamps from a wrong clock, which also clears the warning. */
 export function Redate() {
   const text = useText()
-  const { mutate, isPending, error } = useRedate()
   return (
-    <>
-      <Actions>
-        <Button disabled={isPending} onClick={() => mutate({})}>
-          {text('settings.maintenance.redate')}
-        </Button>
-      </Actions>
-      {error && <ErrorNotice error={error} />}
-    </>
+    <Actions>
+      <ActionButton label={text('settings.maintenance.redate')} action={(call) => call(store['doctor.redate'], {})} />
+    </Actions>
   )
 }

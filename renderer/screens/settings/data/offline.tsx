@@ -8,10 +8,11 @@ import { useOffline, useOfflineState } from '../../../app/offline-context.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
 import { EvictionWarning } from '../../../app/shell/unsynced-warning.tsx'
 import { useIsUpdateOverdue } from '../../../app/shell/use-addresses.ts'
-import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { errorText } from '../../../components/errors.ts'
 import { formatBytes } from '../../../components/format/bytes.ts'
-import { errorText, Notice } from '../../../components/notice.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Notice } from '../../../components/notice.tsx'
 import { Actions, Fact, Facts, HelpText, PageSection } from '../../../components/parts.tsx'
 import { DraftName } from '../../../components/social/device-drafts.tsx'
 import { parseShareDraft } from '../../../components/social/share-draft.ts'
@@ -118,7 +119,11 @@ function CacheDetails({ figures, offline }: { figures: CacheStats; offline: Offl
       </Facts>
       {!persisted && (
         <Actions>
-          <Button onClick={async () => (await offline.layer())?.persist()}>{text('settings.offline.persisted.ask')}</Button>
+          <ActionButton
+            label={text('settings.offline.persisted.ask')}
+            action={async () => (await offline.layer())?.persist()}
+            reload={false}
+          />
         </Actions>
       )}
       {social.unsent.length > 0 && (
@@ -161,12 +166,17 @@ function UnsentItem({
         <HelpText>{errorText(new VivimError(refused), text, /reply|like|save/.test(kind) ? 'post' : undefined)}</HelpText>
       )}
       <Actions>
-        {refused && <Button onClick={async () => (await offline.layer())?.resend(id)}>{text('app.again')}</Button>}
+        {refused && (
+          <ActionButton label={text('app.again')} action={async () => (await offline.layer())?.resend(id)} reload={false} />
+        )}
         {draft && <Link href="/shares">{text('phone.drafts.here')}</Link>}
         {written && <CopyButton content={written} what={text('settings.offline.refused.copy')} />}
-        <Button kind="danger" onClick={async () => (await offline.layer())?.discard(id)}>
-          {text('settings.offline.refused.forget')}
-        </Button>
+        <ActionButton
+          kind="danger"
+          label={text('settings.offline.refused.forget')}
+          action={async () => (await offline.layer())?.discard(id)}
+          reload={false}
+        />
       </Actions>
     </li>
   )
@@ -183,11 +193,14 @@ function RejectedChangeItem({ refused, offline }: { refused: RejectedChange; off
       </p>
       <HelpText>{text(`error.${code}`)}</HelpText>
       <Actions>
-        <Button onClick={async () => (await offline.layer())?.again(refused)}>{text('app.again')}</Button>
+        <ActionButton label={text('app.again')} action={async () => (await offline.layer())?.again(refused)} reload={false} />
         <CopyButton content={shown.text} what={text('settings.offline.refused.copy')} />
-        <Button kind="danger" onClick={async () => (await offline.layer())?.forget(refused)}>
-          {text('settings.offline.refused.forget')}
-        </Button>
+        <ActionButton
+          kind="danger"
+          label={text('settings.offline.refused.forget')}
+          action={async () => (await offline.layer())?.forget(refused)}
+          reload={false}
+        />
       </Actions>
     </li>
   )

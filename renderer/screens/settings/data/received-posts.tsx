@@ -7,13 +7,11 @@ import { useText } from '../../../app/language/language.tsx'
 import { useCapability } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { formatBytes } from '../../../components/format/bytes.ts'
-import { ErrorNotice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
-import { useToast } from '../../../components/overlays/toasts.tsx'
+import { Select } from '../../../components/forms/fields.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { HelpText, PageSection } from '../../../components/parts.tsx'
-import { Select } from '../../../components/social/controls.tsx'
 import social from '../../../components/social/social.module.css'
-import { useAction, useRead } from '../../../queries/social.ts'
+import { useRead } from '../../../queries/social.ts'
 import css from './received-posts.module.css'
 
 /** In days. 0 stands for all posts. */
@@ -36,18 +34,10 @@ export function ReceivedPostsPart() {
 function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
   const text = useText()
   const intl = useIntl()
-  const toast = useToast()
   const now = useClock()
-  const { mutate, error, isPending } = useAction()
   const [age, setAge] = useState<number>()
   const name = circle?.name ?? text('received.direct')
   const title = text('received.remove.from', { name })
-  const remove = (): void =>
-    mutate(async (call) => {
-      const before = age ? now() - age * DAY : undefined
-      toast({ words: text('received.removed', await call(feed['feed.remove-copies'], { circle: circle?.id ?? null, before })) })
-      setAge(undefined)
-    })
   return (
     <div className={css.circle}>
       <span>
@@ -58,12 +48,15 @@ function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
         {text('social.remove')} …
       </Button>
       {age !== undefined && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
+          kind="danger"
           title={title}
-          action={text('social.remove')}
-          danger
-          busy={isPending}
-          confirm={remove}
+          submit={text('social.remove')}
+          action={(call) =>
+            call(feed['feed.remove-copies'], { circle: circle?.id ?? null, before: age ? now() - age * DAY : undefined })
+          }
+          confirm={(removed) => text('received.removed', removed)}
           close={() => setAge(undefined)}
         >
           <Select
@@ -73,8 +66,7 @@ function CircleSpace({ circle, posts, bytes }: ReceivedPosts) {
             options={AGES.map((days) => [String(days), days ? text('received.older', { days }) : text('received.all')])}
           />
           <p>{text('received.warning')}</p>
-          {error && <ErrorNotice error={error} />}
-        </Confirm>
+        </FormDialog>
       )}
     </div>
   )

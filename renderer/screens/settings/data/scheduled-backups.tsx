@@ -1,21 +1,19 @@
-import { useId, useState } from 'react'
+import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { backups } from '../../../../node-core/contract/api/backups.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { Button } from '../../../components/button.tsx'
 import { formatBytes } from '../../../components/format/bytes.ts'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
-import fields from '../../../components/forms/fields.module.css'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { Field } from '../../../components/forms/fields.tsx'
 import { FolderField } from '../../../components/forms/folder-field.tsx'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
+import { Form } from '../../../components/forms/form.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Actions, Fact, Facts, HelpText, PageSection } from '../../../components/parts.tsx'
-import { useWrite } from '../../../queries/api.ts'
-import { type ScheduledBackups, useScheduledBackups, useSetBackupSchedule } from '../../../queries/backup.ts'
-import { Choice } from '../choice.tsx'
-import css from './scheduled-backups.module.css'
+import { type ScheduledBackups, useScheduledBackups } from '../../../queries/backup.ts'
 
 /** Interval presets in hours. */
 const intervals = { 'twice-a-day': 12, 'daily': 24, 'weekly': 168 } as const
@@ -39,22 +37,29 @@ export function ScheduledBackupSettings() {
 
 function ScheduleForm({ own }: { own: ScheduledBackups }) {
   const text = useText()
-  const many = useId()
-  const set = useSetBackupSchedule()
+  const set = backups['backups.set-schedule']
   const [folder, setFolder] = useState(own.folder ?? '')
   const [rhythm, setRhythm] = useState(intervalOf(own.every))
-  const [keep, setKeep] = useState(String(own.keep))
-  const whole = Number(keep)
-  const good = folder.trim() !== '' && Number.isInteger(whole) && whole >= 1 && whole <= 100
   // Keep a custom interval unless a different preset is selected.
   const every = rhythm === intervalOf(own.every) ? own.every : intervals[rhythm]
-  const save = handleSubmit(() => {
-    if (good) set.mutate({ folder: folder.trim(), every, keep: whole })
-  })
   return (
     <>
       {own.folder !== null && <BackupStatus own={own} />}
-      <form className={`${fields.form} ${css.form}`} onSubmit={save}>
+      <Form
+        keep
+        kind="plain"
+        submit={text(own.folder === null ? 'settings.backup.own.start' : 'settings.backup.own.change')}
+        disabled={folder.trim() === ''}
+        action={(call, field) => call(set, { folder: folder.trim(), every, keep: Number(field('keep')) })}
+        buttons={
+          own.folder !== null && (
+            <ActionButton
+              label={text('settings.backup.own.stop')}
+              action={(call) => call(set, { folder: null, every, keep: own.keep })}
+            />
+          )
+        }
+      >
         <FolderField
           label={text('settings.backup.own.folder')}
           hint={text('settings.backup.own.folder.hint')}
@@ -62,37 +67,21 @@ function ScheduleForm({ own }: { own: ScheduledBackups }) {
           change={setFolder}
         />
         <Choice
-          name={text('settings.backup.own.every')}
+          label={text('settings.backup.own.every')}
           value={rhythm}
           change={setRhythm}
           options={names.map((one) => ({ value: one, label: text(`settings.backup.own.every.${one}`) }))}
         />
-        <label htmlFor={many}>{text('settings.backup.own.keep')}</label>
-        <input
-          id={many}
-          className={`${fields.field} ${css.number}`}
+        <Field
+          label={text('settings.backup.own.keep')}
+          name="keep"
           type="number"
           min={1}
           max={100}
-          autoComplete="off"
-          value={keep}
-          onChange={({ target }) => setKeep(target.value)}
+          required
+          defaultValue={own.keep}
         />
-        {set.error && <ErrorNotice error={set.error} />}
-        <p role="status" className={css.done}>
-          {set.isSuccess && text('settings.backup.own.saved')}
-        </p>
-        <Actions>
-          <Button type="submit" disabled={!good || set.isPending}>
-            {text(own.folder === null ? 'settings.backup.own.start' : 'settings.backup.own.change')}
-          </Button>
-          {own.folder !== null && (
-            <Button disabled={set.isPending} onClick={() => set.mutate({ folder: null, every, keep: own.keep })}>
-              {text('settings.backup.own.stop')}
-            </Button>
-          )}
-        </Actions>
-      </form>
+      </Form>
       {folder !== '' && <HelpText>{text('settings.backup.own.stays')}</HelpText>}
     </>
   )
@@ -101,7 +90,6 @@ function ScheduleForm({ own }: { own: ScheduledBackups }) {
 function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups }) {
   const text = useText()
   const intl = useIntl()
-  const run = useWrite(backups['backups.run'])
   return (
     <>
       {trouble && (
@@ -127,9 +115,7 @@ function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups 
         )}
       </Facts>
       <Actions>
-        <Button disabled={run.isPending} onClick={() => run.mutate({})}>
-          {text('protect.now')}
-        </Button>
+        <ActionButton label={text('protect.now')} action={(call) => call(backups['backups.run'], {})} />
       </Actions>
     </>
   )

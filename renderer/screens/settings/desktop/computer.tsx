@@ -1,14 +1,12 @@
-import { useEffect, useRef, useState } from 'react'
 import type { ComputerChoices } from '../../../../node-core/contract/desktop/computer.ts'
-import type { ShellOutput } from '../../../../node-core/contract/desktop/shell.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { Loading } from '../../../components/loading.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
 import { More, Rare } from '../../../components/more.tsx'
 import { HelpText, PageSection } from '../../../components/parts.tsx'
-import { ActionError, useAsyncAction } from '../../locked/use-async-action.tsx'
-import { Option } from '../../pair/option.tsx'
-import { Choice } from '../choice.tsx'
+import { Pending } from '../../../components/social/controls.tsx'
+import { useHostRead } from '../../../queries/host.ts'
 import { Part } from '../part.tsx'
 import { CrashReports } from './crash-reports.tsx'
 
@@ -34,29 +32,15 @@ export function ComputerSection() {
 function Choices() {
   const text = useText()
   const host = useHost()
-  const [computer, setComputer] = useState<ShellOutput<'computer.get'>>()
-  const [run, , error] = useAsyncAction()
-  const asked = useRef(0)
-  useEffect(() => run(async () => setComputer(await host.call('computer.get', undefined))), [host, run])
-  if (!computer) return error === undefined ? <Loading /> : <ActionError error={error} />
+  const { data: computer, error, refetch } = useHostRead('computer.get')
+  if (!computer) return <Pending error={error} />
   const { choices, facts } = computer
-  const change = (next: Partial<ComputerChoices>) =>
-    run(async () => {
-      // Update optimistically. The latest response wins, and a failure reloads the real state.
-      const turn = ++asked.current
-      setComputer({ choices: { ...choices, ...next }, facts })
-      const answer = await host.call('computer.set', next).catch(async (failed: unknown) => {
-        if (turn === asked.current) setComputer(await host.call('computer.get', undefined))
-        throw failed
-      })
-      if (turn === asked.current) setComputer(answer)
-    })
+  const change = (next: Partial<ComputerChoices>) => host.call('computer.set', next).finally(refetch)
   const option = (name: 'startAtLogin' | 'stayAwake' | 'trayTitles' | 'anyNetwork' | 'meteredHere', more?: string) => (
-    <Option label={text(`computer.${name}`)} more={more} checked={choices[name]} change={(on) => change({ [name]: on })} />
+    <Switch label={text(`computer.${name}`)} more={more} checked={choices[name]} save={(_, on) => change({ [name]: on })} />
   )
   return (
     <>
-      <ActionError error={error} />
       <More>
         {option('startAtLogin')}
         <Rare shown={choices.stayAwake}>{option('stayAwake', text('phone.available.stayAwake.more'))}</Rare>
@@ -67,9 +51,9 @@ function Choices() {
         )}
         <Rare shown={choices.whenClosed !== 'auto'}>
           <Choice
-            name={text('computer.whenClosed')}
+            label={text('computer.whenClosed')}
             value={choices.whenClosed}
-            change={(whenClosed) => change({ whenClosed })}
+            save={(_, whenClosed) => change({ whenClosed })}
             options={(['auto', 'stay', 'quit'] as const).map((value) => ({ value, label: text(`computer.whenClosed.${value}`) }))}
           />
           {!facts.tray && <HelpText>{text('computer.no-tray')}</HelpText>}

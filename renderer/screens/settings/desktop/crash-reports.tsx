@@ -1,32 +1,24 @@
-import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
-import type { CrashReport } from '../../../../node-core/contract/desktop/computer.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { Button } from '../../../components/button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { useLatch } from '../../../components/hooks/use-latch.ts'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
-import { ActionError, useAsyncAction } from '../../locked/use-async-action.tsx'
+import { useHostRead } from '../../../queries/host.ts'
 
 /** Lists crash reports. They stay on this computer unless the user shares them. */
 export function CrashReports() {
   const text = useText()
   const intl = useIntl()
   const host = useHost()
-  const [reports, setReports] = useState<readonly CrashReport[]>()
-  const [run, pending, error] = useAsyncAction()
-  useEffect(() => run(async () => setReports(await host.call('reports.list', undefined))), [host, run])
-  const clear = () =>
-    run(async () => {
-      await host.call('reports.clear', undefined)
-      setReports([])
-    })
+  const { data: reports, error, refetch } = useHostRead('reports.list')
   const hadReports = useLatch(Boolean(reports?.length))
-  if (!hadReports) return <ActionError error={error} />
+  if (!hadReports) return <ErrorNotice error={error} />
   return (
     <PageSection title={text('computer.reports')}>
       <HelpText>{text('computer.reports.text')}</HelpText>
-      <ActionError error={error} />
+      <ErrorNotice error={error} />
       {reports?.length === 0 && <p>{text('computer.reports.none')}</p>}
       {reports && reports.length > 0 && (
         <>
@@ -46,10 +38,17 @@ export function CrashReports() {
             ))}
           </Entries>
           <Actions>
-            <Button onClick={() => run(() => host.call('reports.show', undefined))}>{text('computer.reports.show')}</Button>
-            <Button kind="danger" disabled={pending} onClick={clear}>
-              {text('computer.reports.clear')}
-            </Button>
+            <ActionButton
+              label={text('computer.reports.show')}
+              action={() => host.call('reports.show', undefined)}
+              reload={false}
+            />
+            <ActionButton
+              kind="danger"
+              label={text('computer.reports.clear')}
+              action={() => host.call('reports.clear', undefined).finally(refetch)}
+              reload={false}
+            />
           </Actions>
         </>
       )}

@@ -1,11 +1,14 @@
-import { type KeyboardEvent, useId } from 'react'
+import type { KeyboardEvent } from 'react'
+import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { isMac } from '../../../app/shell/is-mac.ts'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { Field } from '../../../components/forms/fields.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Actions } from '../../../components/parts.tsx'
-import { useCaptureShortcut, useChooseShortcut } from '../../../queries/capture-shortcut.ts'
+import { useHostRead } from '../../../queries/host.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { Part } from '../part.tsx'
 import { acceleratorOf } from './accelerator.ts'
 import css from './quick-capture.module.css'
@@ -13,10 +16,9 @@ import css from './quick-capture.module.css'
 /** The global quick-capture shortcut setting. Desktop only. */
 export function QuickCapture() {
   const text = useText()
-  const field = useId()
-  const hint = useId()
-  const { data: shortcut } = useCaptureShortcut()
-  const choose = useChooseShortcut()
+  const host = useHost()
+  const { data: shortcut, refetch } = useHostRead('capture.shortcut', host.offers('capture.shortcut'))
+  const choose = useWrite((_, keys: string | null) => host.call('capture.choose', { keys }).finally(refetch), { reload: false })
   if (!shortcut) return null
   const { keys, is } = shortcut
   const press = (event: KeyboardEvent) => {
@@ -24,34 +26,28 @@ export function QuickCapture() {
     if (event.key === 'Tab' || event.key === 'Escape') return
     event.preventDefault()
     const pressed = acceleratorOf(event.nativeEvent, isMac)
-    if (pressed) choose.mutate(pressed)
+    if (pressed) void choose.run(pressed)
   }
   return (
     <Part folded={keys === null} title={text('settings.capture')}>
       <p>{text('settings.capture.text')}</p>
       <div className={`${fields.form} ${css.form}`}>
-        <label htmlFor={field}>{text('settings.capture.keys')}</label>
-        <input
-          id={field}
-          className={fields.field}
+        <Field
+          label={text('settings.capture.keys')}
+          more={text('settings.capture.hint')}
           dir="ltr"
           readOnly
-          autoComplete="off"
-          aria-describedby={hint}
           placeholder={text('settings.capture.none')}
           value={keys?.split('+').join(' + ') ?? ''}
           onKeyDown={press}
         />
-        <p id={hint} className={css.hint}>
-          {text('settings.capture.hint')}
-        </p>
         <p role="status" className={css.state} data-state={is}>
           {is !== 'off' && text(`settings.capture.is.${is}`)}
         </p>
-        {choose.error && <ErrorNotice error={choose.error} />}
+        <ErrorNotice error={choose.error} />
         {keys !== null && (
           <Actions>
-            <Button disabled={choose.isPending} onClick={() => choose.mutate(null)}>
+            <Button aria-busy={choose.isPending} onClick={() => choose.run(null)}>
               {text('settings.capture.off')}
             </Button>
           </Actions>

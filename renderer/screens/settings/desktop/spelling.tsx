@@ -1,13 +1,14 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useId, useRef, useState } from 'react'
+import { useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { Select } from '../../../components/forms/fields.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
-import { Actions, Entries, Entry, HelpText, PageSection } from '../../../components/parts.tsx'
+import { Actions, Entries, Entry, PageSection } from '../../../components/parts.tsx'
 import { useHostRead } from '../../../queries/host.ts'
+import { useWrite } from '../../../queries/write.ts'
 
 /** Spellcheck languages. Hidden in browsers and on macOS, which have their own settings. */
 export function SpellingPart() {
@@ -19,15 +20,12 @@ function Spelling() {
   const text = useText()
   const { locale } = useIntl()
   const host = useHost()
-  const queries = useQueryClient()
-  const field = useId()
   const select = useRef<HTMLSelectElement>(null)
   const [next, setNext] = useState('')
-  const { data } = useHostRead('spelling.get')
-  const set = useMutation({
-    mutationFn: (languages: string[]) => host.call('spelling.set', { languages }),
-    onSuccess(answer) {
-      queries.setQueryData(['spelling.get'], answer)
+  const { data, refetch } = useHostRead('spelling.get')
+  const set = useWrite((_, languages: string[]) => host.call('spelling.set', { languages }).finally(refetch), {
+    reload: false,
+    done() {
       setNext('')
       // The pressed button is now removed or disabled.
       select.current?.focus()
@@ -54,7 +52,7 @@ function Spelling() {
                 actions={
                   <Button
                     aria-label={text('settings.spelling.remove.name', { language: nameOf(code) })}
-                    onClick={() => set.mutate(languages.filter((one) => one !== code))}
+                    onClick={() => set.run(languages.filter((one) => one !== code))}
                   >
                     {text('settings.spelling.remove')}
                   </Button>
@@ -65,19 +63,17 @@ function Spelling() {
         )}
       </div>
       <div className={fields.form}>
-        <label htmlFor={field}>{text('settings.spelling.language')}</label>
-        <select ref={select} id={field} className={fields.field} value={next} onChange={({ target }) => setNext(target.value)}>
-          <option value="">{text('settings.spelling.choose')}</option>
-          {others.map((code) => (
-            <option key={code} value={code}>
-              {nameOf(code)}
-            </option>
-          ))}
-        </select>
-        <HelpText>{text('settings.spelling.from')}</HelpText>
-        {set.error && <ErrorNotice error={set.error} />}
+        <Select
+          ref={select}
+          label={text('settings.spelling.language')}
+          more={text('settings.spelling.from')}
+          value={next}
+          onChange={({ target }) => setNext(target.value)}
+          options={[['', text('settings.spelling.choose')], ...others.map((code) => [code, nameOf(code)] as const)]}
+        />
+        <ErrorNotice error={set.error} />
         <Actions>
-          <Button disabled={next === '' || set.isPending} onClick={() => set.mutate([...languages, next])}>
+          <Button disabled={next === '' || set.isPending} onClick={() => set.run([...languages, next])}>
             {text('settings.spelling.load')}
           </Button>
         </Actions>

@@ -4,11 +4,11 @@ import { type UpdatesState, updateChannels } from '../../../../node-core/contrac
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { lazyComponent } from '../../../app/lazy-component.tsx'
-import { Button } from '../../../components/button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { Actions, HelpText, PageSection } from '../../../components/parts.tsx'
 import { Progress } from '../../../components/progress.tsx'
-import { Choice } from '../choice.tsx'
 import css from './updates.module.css'
 
 // Load the Markdown renderer only when there are release notes.
@@ -39,16 +39,16 @@ export function UpdatesPart() {
   }, [host, offered])
   if (!state) return null
   const choose = (choice: { on?: boolean; channel?: UpdatesState['channel'] }) =>
-    void host.call('updates.choose', choice).then(setState)
+    host.call('updates.choose', choice).then(setState)
   return (
     <PageSection title={text('settings.updates')}>
       <HelpText>{text(`settings.updates.by.${state.by}`, { version: state.version })}</HelpText>
       {(state.by === 'app' || state.by === 'download') && (
         <>
           <Choice
-            name={text('settings.updates.choice')}
+            label={text('settings.updates.choice')}
             value={state.on ? 'on' : 'off'}
-            change={(value) => choose({ on: value === 'on' })}
+            save={(_, value) => choose({ on: value === 'on' })}
             options={[
               {
                 value: 'on',
@@ -60,9 +60,9 @@ export function UpdatesPart() {
           />
           {state.by === 'app' && (
             <Choice
-              name={text('settings.updates.channel')}
+              label={text('settings.updates.channel')}
               value={state.channel}
-              change={(channel) => choose({ channel })}
+              save={(_, channel) => choose({ channel })}
               options={updateChannels.map((value) => ({
                 value,
                 label: text(`settings.updates.channel.${value}`),
@@ -93,16 +93,18 @@ function UpdateStatus({ state: { phase, looked } }: { state: UpdatesState }) {
   const text = useText()
   const intl = useIntl()
   const host = useHost()
-  const look = () => void host.call('updates.look', undefined).catch(() => undefined)
   if (phase.is === 'ready')
     return (
       <Notice>
         <p role="status">{text('settings.updates.ready', { version: phase.version })}</p>
         {phase.notes && <ReleaseNotes markdown={phase.notes} />}
         <Actions>
-          <Button kind="primary" onClick={() => void host.call('updates.restart', undefined).catch(() => undefined)}>
-            {text('settings.updates.restart')}
-          </Button>
+          <ActionButton
+            kind="primary"
+            label={text('settings.updates.restart')}
+            action={() => host.call('updates.restart', undefined)}
+            reload={false}
+          />
         </Actions>
       </Notice>
     )
@@ -140,9 +142,12 @@ function UpdateStatus({ state: { phase, looked } }: { state: UpdatesState }) {
         </p>
       )}
       <Actions>
-        <Button onClick={look} disabled={phase.is === 'looking'}>
-          {text('settings.updates.look')}
-        </Button>
+        <ActionButton
+          label={text('settings.updates.look')}
+          disabled={phase.is === 'looking'}
+          action={() => host.call('updates.look', undefined)}
+          reload={false}
+        />
       </Actions>
     </>
   )

@@ -1,12 +1,12 @@
-import { type ComponentProps, useId, useState } from 'react'
+import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { isComputerLink, readCode } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
-import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import { Field } from '../../../components/forms/fields.tsx'
+import { PlainForm } from '../../../components/forms/form.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { useOtherComputers } from '../../../queries/computers.ts'
@@ -94,19 +94,22 @@ function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps)
   const wrong = code.trim() !== '' && readCode(code) === undefined
   const linked = url.includes('#pair=') || isComputerLink(url)
   const whole = url.trim() !== '' && !wrong && (linked || code.trim() !== '')
-  const submit = handleSubmit(() => {
-    if (whole) send({ url: url.trim(), code: linked ? undefined : code })
-  })
   return (
-    <form className={fields.form} onSubmit={submit}>
+    <PlainForm busy={!whole} onSubmit={() => send({ url: url.trim(), code: linked ? undefined : code })}>
       <p>{text('nodes.add.how')}</p>
-      <ExactField label={text('nodes.add.address')} value={url} change={setUrl} most={2000} inputMode="url" />
+      <Field
+        label={text('nodes.add.address')}
+        {...exact}
+        inputMode="url"
+        value={url}
+        onChange={({ target }) => setUrl(target.value)}
+      />
       {!linked && (
-        <ExactField
+        <Field
           label={text('nodes.add.code')}
+          {...exact}
           value={code}
-          change={setCode}
-          most={40}
+          onChange={({ target }) => setCode(target.value)}
           autoCapitalize="characters"
           aria-invalid={wrong}
         />
@@ -118,37 +121,11 @@ function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps)
           {text('nodes.add.start')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }
 
-interface ExactProps extends Pick<ComponentProps<'input'>, 'inputMode' | 'autoCapitalize' | 'aria-invalid'> {
-  readonly label: string
-  readonly value: string
-  readonly change: (value: string) => void
-  readonly most: number
-}
-/** An input for literal values, without autocorrection. */
-function ExactField({ label, change, most, ...rest }: ExactProps) {
-  const id = useId()
-  return (
-    <>
-      <label htmlFor={id}>{label}</label>
-      <input
-        id={id}
-        className={fields.field}
-        data-exact
-        maxLength={most}
-        dir="ltr"
-        autoComplete="off"
-        autoCapitalize="off"
-        spellCheck={false}
-        onChange={({ target }) => change(target.value)}
-        {...rest}
-      />
-    </>
-  )
-}
+const exact = { 'data-exact': true, 'dir': 'ltr', 'autoCapitalize': 'off', 'spellCheck': false } as const
 
 /** Messages for errors that refer to the remote node here. */
 const words = {
@@ -167,11 +144,10 @@ function Refused({ error, url }: { error: unknown; url: string }) {
     navigate('/join')
   }
   const code = isVivimError(error) ? error.code : 'internal'
-  if (!Object.hasOwn(words, code)) return <ErrorNotice error={error} />
   return (
-    <Notice kind="danger">
-      <p>{text(words[code as keyof typeof words])}</p>
+    <>
+      <ErrorNotice error={error} words={Object.hasOwn(words, code) && text(words[code as keyof typeof words])} />
       {code === 'other-account' && <Button onClick={join}>{text('nodes.join.offer')}</Button>}
-    </Notice>
+    </>
   )
 }

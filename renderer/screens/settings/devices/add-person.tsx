@@ -7,11 +7,12 @@ import { MAX_MAIL_ACCOUNTS } from '../../../../node-core/contract/home-server.ts
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { Select } from '../../../components/forms/fields.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { Select } from '../../../components/social/controls.tsx'
-import { useItems, useWrite } from '../../../queries/api.ts'
+import { useItems } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import css from './pair-device.module.css'
 import { Certificate } from './pairing-options.tsx'
 import { QrCode } from './qr-code.tsx'
@@ -23,9 +24,9 @@ export function AddPerson({ server, close }: { server: HomeServer; close: () => 
   const own = useItems(circles['circles.list']).data?.filter(({ role }) => role === 'owner')
   // Nobody gets a circle's earlier posts unless the owner has chosen that circle.
   const [circle, setCircle] = useState('')
-  const create = useWrite(servers['servers.add-person'], { gcTime: 0 })
+  const create = useWrite(servers['servers.add-person'])
   const [before] = useState(server.people)
-  const code = create.data
+  const code = create.answer
   const joined = code && server.people.find(({ id }) => !before.some((one) => one.id === id))
   return (
     <Modal title={text('household.add')} close={close}>
@@ -66,7 +67,7 @@ export function AddPerson({ server, close }: { server: HomeServer; close: () => 
           )}
         </>
       )}
-      {create.error && <ServerError error={create.error} />}
+      <ServerError error={create.error} />
       <div className={dialog.actions}>
         <Button kind={joined ? 'primary' : 'plain'} onClick={close}>
           {text(joined ? 'app.done' : code ? 'app.close' : 'app.cancel')}
@@ -74,8 +75,8 @@ export function AddPerson({ server, close }: { server: HomeServer; close: () => 
         {!code && (
           <Button
             kind="primary"
-            disabled={create.isPending}
-            onClick={() => create.mutate({ device: server.id, circle: circle || undefined })}
+            aria-busy={create.isPending}
+            onClick={() => create.run({ device: server.id, circle: circle || undefined })}
           >
             {text('household.show')}
           </Button>

@@ -12,12 +12,13 @@ import {
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
+import { Checkbox, Field } from '../../../components/forms/fields.tsx'
+import { PlainForm } from '../../../components/forms/form.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { Checkbox, Field, Fold, Pending } from '../../../components/social/controls.tsx'
+import { Pending } from '../../../components/social/controls.tsx'
 import { NeedsProfile } from '../../../components/social/profile-form.tsx'
 import { useAccount } from '../../../queries/account.ts'
 import { useRead } from '../../../queries/api.ts'
@@ -61,31 +62,29 @@ export function AskServerAddress(props: {
   const shownWrong = isChecked ? wrong : undefined
   return (
     <Modal title={text(restores ? 'server.restore' : 'server.add')} close={close}>
-      <form className={fields.form} onSubmit={handleSubmit(() => (address && !wrong ? next(address, folder) : setChecked(true)))}>
+      <PlainForm onSubmit={() => (address && !wrong ? next(address, folder) : setChecked(true))}>
         <p>{text(restores ? 'server.restore.why' : 'server.add.why')}</p>
         <Field
           label={text('server.address')}
+          more={text('server.address.help')}
           {...exact}
           inputMode="url"
           aria-invalid={shownWrong === 'address'}
           value={typed}
           onChange={({ target }) => setTyped(target.value)}
         />
-        <p className={css.soft}>{text('server.address.help')}</p>
         {usesDocker && (
-          <>
-            <Field
-              label={text('server.folder')}
-              {...exact}
-              placeholder="/volume1/docker/vivim"
-              aria-invalid={shownWrong === 'folder'}
-              value={path}
-              onChange={({ target }) => setPath(target.value)}
-            />
-            {!restores && <p className={css.soft}>{text('server.folder.help')}</p>}
-          </>
+          <Field
+            label={text('server.folder')}
+            more={!restores && text('server.folder.help')}
+            {...exact}
+            placeholder="/volume1/docker/vivim"
+            aria-invalid={shownWrong === 'folder'}
+            value={path}
+            onChange={({ target }) => setPath(target.value)}
+          />
         )}
-        <Fold title={text('server.more')}>
+        <Disclosure title={text('server.more')}>
           {usesDocker && (
             <Field
               label={text('server.owner')}
@@ -101,7 +100,7 @@ export function AskServerAddress(props: {
             checked={!usesDocker}
             onChange={({ target }) => setUsesDocker(!target.checked)}
           />
-        </Fold>
+        </Disclosure>
         {shownWrong && (
           <Notice kind="danger">
             <p>{text(`server.${shownWrong}.wrong`)}</p>
@@ -118,7 +117,7 @@ export function AskServerAddress(props: {
             {text('server.address.next')}
           </Button>
         </div>
-      </form>
+      </PlainForm>
     </Modal>
   )
 }
@@ -145,10 +144,10 @@ export function ServerSetup(props: { pairing: Pairing; address: string; folder: 
   return (
     <>
       {folder && data.image === null && (
-        <Fold title={text('server.build')}>
+        <Disclosure title={text('server.build')}>
           <p>{text('server.build.how')}</p>
           <Copyable name={text('server.build.commands')} content={BUILD_IMAGE} rows={3} />
-        </Fold>
+        </Disclosure>
       )}
       <p>{text(folder ? (pairing.restore ? 'server.restore.paste' : 'server.paste') : 'server.plain.how')}</p>
       {folder ? (

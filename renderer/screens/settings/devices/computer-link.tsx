@@ -3,8 +3,9 @@ import { mail } from '../../../../node-core/contract/api/mail.ts'
 import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
 import { Loading } from '../../../components/loading.tsx'
-import { ActionButton, Fold } from '../../../components/social/controls.tsx'
 import { NeedsProfile } from '../../../components/social/profile-form.tsx'
 import { isPublic } from '../../../connection/public-address.ts'
 import { useRead } from '../../../queries/api.ts'
@@ -30,9 +31,9 @@ export function ComputerLink({ pairing, addresses }: { pairing: Pairing; address
         <ConnectFirst />
       </NeedsProfile>
       {direct && (
-        <Fold title={text('nodes.computer.direct')}>
+        <Disclosure title={text('nodes.computer.direct')}>
           <Steps link={direct} expiresAt={expiresAt} />
-        </Fold>
+        </Disclosure>
       )}
     </>
   )

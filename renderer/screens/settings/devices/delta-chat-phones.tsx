@@ -5,15 +5,17 @@ import { type DeltaChatStatus, deltaChat, phoneNotices } from '../../../../node-
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Select } from '../../../components/forms/fields.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { Entry, EntryFact } from '../../../components/parts.tsx'
-import { ActionButton, Select } from '../../../components/social/controls.tsx'
 import { NeedsProfile } from '../../../components/social/profile-form.tsx'
 import { useDeltaChat, usePhoneLink } from '../../../queries/delta-chat.ts'
-import { useAction, useProfile } from '../../../queries/social.ts'
+import { useProfile } from '../../../queries/social.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { ConnectOverInternet } from '../../network/connect.tsx'
 import { useMailStatus } from '../../network/mail-consent.tsx'
 import css from './pair-device.module.css'
@@ -76,8 +78,8 @@ export function PairDeltaChat({ close }: { close: () => void }) {
 /** Each request cancels the link before it, so this must be called outside the dialog, whose content can mount twice. */
 function usePairingLink(isWanted: boolean, canMake: boolean) {
   const { language } = usePhoneLink()
-  const { mutate, error } = useAction()
   const [made, setMade] = useState<{ link: string; expires: number }>()
+  const { run, error } = useWrite(deltaChat['delta-chat.pair'], { answered: setMade })
   const isAsked = useRef(false)
   const discard = useCallback(() => {
     isAsked.current = false
@@ -87,8 +89,8 @@ function usePairingLink(isWanted: boolean, canMake: boolean) {
     if (!isWanted) return discard()
     if (made || !canMake || isAsked.current) return
     isAsked.current = true
-    mutate(async (call) => setMade(await call(deltaChat['delta-chat.pair'], { language })))
-  }, [isWanted, canMake, made, discard, mutate, language])
+    void run({ language })
+  }, [isWanted, canMake, made, discard, run, language])
   return { made, error, discard }
 }
 
@@ -142,19 +144,16 @@ function Approval({ phone: { id }, approving }: { phone: Phone; approving?: (id:
 
 function Notices({ phone: { id, notices } }: { phone: Phone }) {
   const text = useText()
-  const { mutate, error } = useAction()
+  const { run, pending, error } = useWrite(deltaChat['delta-chat.set-phone'])
   return (
     <>
       <Select
         label={text('delta.notices')}
-        value={notices}
-        onChange={({ target }) => {
-          const chosen = phoneNotices.parse(target.value)
-          mutate((call) => call(deltaChat['delta-chat.set-phone'], { id, notices: chosen }))
-        }}
+        value={pending?.notices ?? notices}
+        onChange={({ target }) => run({ id, notices: phoneNotices.parse(target.value) })}
         options={phoneNotices.options.map((one) => [one, text(`push.${one}`)])}
       />
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
     </>
   )
 }

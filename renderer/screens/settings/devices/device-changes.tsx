@@ -9,7 +9,8 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { useRead, useReload, useWrite } from '../../../queries/api.ts'
+import { useRead } from '../../../queries/api.ts'
+import { useWrite } from '../../../queries/write.ts'
 import css from './device-changes.module.css'
 
 const useWaitingChanges = () => useRead(deviceChanges['devices.changes'], {}, { watch: true })
@@ -69,7 +70,7 @@ export function ReviewChanges({ device, name, close }: { device: Did; name: stri
 function ChangesForm({ item: { device, changes, more }, close }: { item: ChangesOfDevice; close(): void }) {
   const text = useText()
   const intl = useIntl()
-  const review = useWrite(deviceChanges['devices.review'], { onSettled: useReload('devices') })
+  const review = useWrite(deviceChanges['devices.review'], { done: (_, { later }) => (later === 'ask' && more) || close() })
   /** The ticked changes are always the first ones, because later ones may build on them. */
   const [count, setCount] = useState(changes.length)
   function toggle(index: number): void {
@@ -78,8 +79,7 @@ function ChangesForm({ item: { device, changes, more }, close }: { item: Changes
   }
   function decide(kept: number): void {
     const keepsAll = kept === changes.length
-    const input = { device, upTo: changes[kept - 1]?.id, later: keepsAll ? 'ask' : 'discard' } as const
-    review.mutate(input, { onSuccess: () => (keepsAll && more ? undefined : close()) })
+    void review.run({ device, upTo: changes[kept - 1]?.id, later: keepsAll ? 'ask' : 'discard' })
   }
   return (
     <div className={fields.form}>
@@ -98,7 +98,7 @@ function ChangesForm({ item: { device, changes, more }, close }: { item: Changes
         </ol>
       </fieldset>
       {more && <p>{text('devices.changes.more')}</p>}
-      {review.error && <ErrorNotice error={review.error} />}
+      <ErrorNotice error={review.error} />
       <div className={dialog.actions}>
         <Button kind="danger" disabled={review.isPending} onClick={() => decide(0)}>
           {text('devices.changes.discard')}

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { devices } from '../../../../node-core/contract/api/devices.ts'
 import type { HomeServer } from '../../../../node-core/contract/api/servers.ts'
 import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
@@ -11,26 +12,16 @@ import { useCapability, useSession } from '../../../app/session/session-context.
 import { withKnown } from '../../../app/shell/known-devices.ts'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
-import { NameField } from '../../../components/forms/name-field.tsx'
+import { Field } from '../../../components/forms/fields.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
-import dialog from '../../../components/overlays/dialog.module.css'
-import { Modal } from '../../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { useWatchComputers } from '../../../queries/computers.ts'
-import {
-  type Device,
-  useAuthorizeDevice,
-  useDevices,
-  useHomeServers,
-  useJoiningServers,
-  usePairings,
-  useRenameDevice,
-} from '../../../queries/devices.ts'
+import { type Device, useDevices, useHomeServers, useJoiningServers, usePairings } from '../../../queries/devices.ts'
 import { useIsHostedUser } from '../../../queries/hosting.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { ConnectionSettings } from '../../pair/connection-settings.tsx'
 import { OfflineSection } from '../data/offline.tsx'
 import { ComputerSection } from '../desktop/computer.tsx'
@@ -107,7 +98,7 @@ export function DevicesSection() {
 function AddDevice({ asked, ask }: { asked: ServerQuestion | undefined; ask: (question: ServerQuestion | undefined) => void }) {
   const text = useText()
   const { data } = usePairings()
-  const { data: devices } = useDevices()
+  const { data: listed } = useDevices()
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<PairingPlan>()
   const servers = useHomeServers()
@@ -166,7 +157,7 @@ function AddDevice({ asked, ask }: { asked: ServerQuestion | undefined; ask: (qu
           plan={shown}
           change={setShown}
           toComputer={() => begin(true)}
-          paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
+          paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(listed ?? []), device]) })}
           toDeltaChat={() => setUsesDeltaChat(true)}
           close={() => setShown(undefined)}
         />
@@ -187,7 +178,7 @@ export function DeviceEntry(props: {
   const intl = useIntl()
   const [asking, setAsking] = useState<'rename' | 'revoke' | 'changes'>()
   const [failure, setFailure] = useState<unknown>()
-  const authorize = useAuthorizeDevice()
+  const authorize = useWrite(devices['devices.authorize'])
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
   const servers = useHomeServers()
   const server = servers.find(({ id }) => id === did)
@@ -211,8 +202,8 @@ export function DeviceEntry(props: {
           <>
             {device.needsAuthorization && (
               <Button
-                disabled={authorize.isPending}
-                onClick={() => authorize.mutate({ device: did })}
+                aria-busy={authorize.isPending}
+                onClick={() => authorize.run({ device: did })}
                 aria-label={text('devices.authorize.name', { name })}
               >
                 {text('devices.authorize')}
@@ -254,14 +245,15 @@ export function DeviceEntry(props: {
       {device.needsAuthorization && !server && <EntryFact>{text('devices.added.text')}</EntryFact>}
       {isVivimError(authorize.error, 'keys-missing') ? (
         <NeedsPhrase
+          error={authorize.error}
           title={text('devices.authorize.name', { name })}
           action={text('devices.authorize')}
           command={`vivim device authorize ${did}`}
-          retry={() => authorize.mutate({ device: did })}
+          retry={() => authorize.run({ device: did })}
           close={authorize.reset}
         />
       ) : (
-        Boolean(authorize.error ?? failure) && <ErrorNotice error={authorize.error ?? failure} />
+        <ErrorNotice error={authorize.error ?? failure} />
       )}
       {asking === 'rename' && <Rename device={device} close={close} />}
       {asking === 'revoke' && (
@@ -281,21 +273,16 @@ export function DeviceEntry(props: {
 
 function Rename({ device, close }: { device: Device; close: () => void }) {
   const text = useText()
-  const rename = useRenameDevice()
-  const [name, setName] = useState(device.name)
-  const save = handleSubmit(() => rename.mutate({ device: device.did, name: name.trim() }, { onSuccess: close }))
+  const rename = devices['devices.rename']
   return (
-    <Modal title={text('devices.rename.title')} close={close}>
-      <form className={fields.form} onSubmit={save}>
-        <NameField label={text('devices.rename.field')} value={name} change={setName} />
-        {rename.error && <ErrorNotice error={rename.error} />}
-        <div className={dialog.actions}>
-          <Button onClick={close}>{text('app.cancel')}</Button>
-          <Button type="submit" kind="primary" disabled={rename.isPending || name.trim() === ''}>
-            {text('devices.rename')}
-          </Button>
-        </div>
-      </form>
-    </Modal>
+    <FormDialog
+      title={text('devices.rename.title')}
+      submit={text('devices.rename')}
+      method={rename}
+      action={(call, field) => call(rename, { device: device.did, name: field('name') })}
+      close={close}
+    >
+      <Field label={text('devices.rename.field')} name="name" required defaultValue={device.name} />
+    </FormDialog>
   )
 }

@@ -2,13 +2,14 @@ import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { Command } from '../../../components/command.tsx'
+import { useShownError } from '../../../components/errors.ts'
 import fields from '../../../components/forms/fields.module.css'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { useStoreRootKey } from '../../../queries/locks.ts'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
 
 interface NeedsPhraseProps {
+  error: unknown
   title: string
   action: string
   /** Does the same in a terminal. A browser never takes the phrase. */
@@ -18,15 +19,21 @@ interface NeedsPhraseProps {
 }
 
 /** Asks for the recovery phrase after an action has failed for lack of the root key. */
-export function NeedsPhrase({ title, action, command, retry, close }: NeedsPhraseProps) {
+export function NeedsPhrase({ error, title, action, command, retry, close }: NeedsPhraseProps) {
   const text = useText()
-  const keepRoot = useStoreRootKey()
+  const host = useHost()
+  useShownError(error)
   return (
     <Modal title={title} close={close}>
-      {useHost().offers('phrase.keep-root') ? (
+      {host.offers('phrase.keep-root') ? (
         <div className={fields.form}>
           <p>{text('devices.phrase.app')}</p>
-          <PhraseForm action={action} give={(phrase) => keepRoot(phrase).then(retry)} close={close} />
+          <PhraseForm
+            action={action}
+            give={(_, phrase) => host.call('phrase.keep-root', { phrase })}
+            done={retry}
+            close={close}
+          />
         </div>
       ) : (
         <div className={fields.form}>

@@ -1,18 +1,19 @@
 import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
+import { auth } from '../../../../node-core/contract/api/auth.ts'
 import type { Capability } from '../../../../node-core/contract/method.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
 import fields from '../../../components/forms/fields.module.css'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { useCreateLink } from '../../../queries/sessions.ts'
 import { useStatus } from '../../../queries/status.ts'
-import { Choice } from '../choice.tsx'
+import { useWrite } from '../../../queries/write.ts'
 import css from './new-link.module.css'
 import { grantableLevels, type Right, rights } from './session-rights.ts'
 
@@ -21,16 +22,16 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
   const text = useText()
   const offered = grantableLevels(own)
   const [right, setRight] = useState<Right>(offered.at(-1) ?? 'read')
-  const make = useCreateLink()
+  const make = useWrite(auth['links.create'], { reload: false })
   return (
     <Modal title={text('settings.link.title')} close={close}>
-      {make.data ? (
-        <MadeLink behind={make.data.link} expires={make.data.expiresAt} />
+      {make.answer ? (
+        <MadeLink behind={make.answer.link} expires={make.answer.expiresAt} />
       ) : (
         <>
           <p>{text('settings.link.text')}</p>
           <Choice
-            name={text('settings.link.may')}
+            label={text('settings.link.may')}
             value={right}
             change={setRight}
             options={offered.map((one) => ({
@@ -39,13 +40,13 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
               more: text(`settings.link.may.${one}.more`),
             }))}
           />
-          {make.error && <ErrorNotice error={make.error} />}
+          <ErrorNotice error={make.error} />
         </>
       )}
       <div className={dialog.actions}>
-        <Button onClick={close}>{text(make.data ? 'app.done' : 'app.cancel')}</Button>
-        {!make.data && (
-          <Button kind="primary" disabled={make.isPending} onClick={() => make.mutate({ capabilities: [...rights[right]] })}>
+        <Button onClick={close}>{text(make.answer ? 'app.done' : 'app.cancel')}</Button>
+        {!make.answer && (
+          <Button kind="primary" aria-busy={make.isPending} onClick={() => make.run({ capabilities: [...rights[right]] })}>
             {text('settings.link.make')}
           </Button>
         )}

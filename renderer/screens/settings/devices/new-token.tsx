@@ -1,18 +1,16 @@
+import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { assistantReads } from '../../../../node-core/contract/api/fields.ts'
-import { tokenScopes } from '../../../../node-core/contract/api/tokens.ts'
+import { tokenScopes, tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
-import { ErrorNotice } from '../../../components/notice.tsx'
+import { Field, Select } from '../../../components/forms/fields.tsx'
+import { Form } from '../../../components/forms/form.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { useStatus } from '../../../queries/status.ts'
-import { useCreateToken } from '../../../queries/tokens.ts'
-import css from './new-token.module.css'
 import { TokenCircles } from './token-circles.tsx'
 import { TokenProjects } from './token-projects.tsx'
 
@@ -22,59 +20,46 @@ const DAY = 86_400_000
 export function NewToken({ close }: { close: () => void }) {
   const text = useText()
   const now = useNow(60_000)
-  const create = useCreateToken()
+  const [secret, setSecret] = useState<string>()
   const address = useStatus().data?.address
-  const submit = (form: FormData): void => {
-    const list = (field: string): string[] =>
-      String(form.get(field))
-        .split(',')
-        .flatMap((one) => one.trim() || [])
-    const days = Number(form.get('days'))
-    create.mutate({
-      name: String(form.get('name')),
-      scopes: tokenScopes.slice(0, Number(form.get('scopes'))),
-      expires: days > 0 ? now + days * DAY : null,
-      reads: assistantReads.parse(form.get('reads')),
-      tags: list('tags'),
-      projects: form.getAll('projects').map(String),
-      circles: form.getAll('circles').map(String),
-    })
-  }
   return (
     <Modal title={text('tokens.new')} close={close}>
-      <form
-        className={css.form}
-        autoComplete="off"
-        onSubmit={handleSubmit((event) => {
-          if (!create.data) submit(new FormData(event.currentTarget))
-        })}
-      >
-        {create.data ? (
-          <>
-            <label>
-              {text('tokens.secret')}
-              <input className={fields.field} data-exact dir="ltr" readOnly ref={select} value={create.data.token} />
-            </label>
-            <CopyButton content={create.data.token} wide />
-            {address && (
-              <p>
-                {text('tokens.mcp')} <code dir="ltr">{address}/mcp</code>
-              </p>
-            )}
-          </>
-        ) : (
-          <TokenFields />
-        )}
-        {create.error && <ErrorNotice error={create.error} />}
-        <div className={dialog.actions}>
-          <Button onClick={close}>{text(create.data ? 'app.done' : 'app.cancel')}</Button>
-          {!create.data && (
-            <Button kind="primary" type="submit" disabled={create.isPending}>
-              {text('tokens.create')}
-            </Button>
+      {secret ? (
+        <>
+          <Field label={text('tokens.secret')} data-exact dir="ltr" readOnly ref={select} value={secret} />
+          <CopyButton content={secret} wide />
+          {address && (
+            <p>
+              {text('tokens.mcp')} <code dir="ltr">{address}/mcp</code>
+            </p>
           )}
-        </div>
-      </form>
+          <div className={dialog.actions}>
+            <Button onClick={close}>{text('app.done')}</Button>
+          </div>
+        </>
+      ) : (
+        <Form
+          submit={text('tokens.create')}
+          method={tokens['tokens.create']}
+          action={(call, field, data) =>
+            call(tokens['tokens.create'], {
+              name: field('name'),
+              scopes: tokenScopes.slice(0, Number(field('scopes'))),
+              expires: Number(field('days')) > 0 ? now + Number(field('days')) * DAY : null,
+              reads: assistantReads.parse(field('reads')),
+              tags: field('labels')
+                .split(',')
+                .flatMap((one) => one.trim() || []),
+              projects: data.getAll('projects').map(String),
+              circles: data.getAll('circles').map(String),
+            })
+          }
+          answered={({ token }) => setSecret(token)}
+          cancel={close}
+        >
+          <TokenFields />
+        </Form>
+      )}
     </Modal>
   )
 }
@@ -85,44 +70,31 @@ function TokenFields() {
   const text = useText()
   const intl = useIntl()
   const scopeNames = tokenScopes.map((scope) => text(`tokens.scope.${scope}`))
+  const inDays = (days: number) =>
+    [String(days), intl.formatNumber(days, { style: 'unit', unit: 'day', unitDisplay: 'long' })] as const
   return (
     <>
-      <label>
-        {text('tokens.name')}
-        <input className={fields.field} name="name" required maxLength={200} />
-      </label>
-      <label>
-        {text('tokens.access')}
-        <select className={fields.field} name="scopes">
-          {[1, 2, 3].map((count) => (
-            <option key={count} value={count}>
-              {intl.formatList(scopeNames.slice(0, count), { type: 'unit' })}
-            </option>
-          ))}
-        </select>
-      </label>
-      <label>
-        {text('readers.choice')}
-        <select className={fields.field} name="reads">
-          <option value="all">{text('readers.choice.all')}</option>
-          <option value="sessions">{text('tokens.sessions')}</option>
-        </select>
-      </label>
-      <label>
-        {text('tokens.expiry')}
-        <select className={fields.field} name="days" defaultValue={90}>
-          {[7, 30, 90, 365].map((days) => (
-            <option key={days} value={days}>
-              {intl.formatNumber(days, { style: 'unit', unit: 'day', unitDisplay: 'long' })}
-            </option>
-          ))}
-          <option value={0}>{text('tokens.never')}</option>
-        </select>
-      </label>
-      <label>
-        {text('tokens.tags')}
-        <input className={fields.field} name="tags" />
-      </label>
+      <Field label={text('tokens.name')} name="name" required />
+      <Select
+        label={text('tokens.access')}
+        name="scopes"
+        options={[1, 2, 3].map((count) => [String(count), intl.formatList(scopeNames.slice(0, count), { type: 'unit' })])}
+      />
+      <Select
+        label={text('readers.choice')}
+        name="reads"
+        options={[
+          ['all', text('readers.choice.all')],
+          ['sessions', text('tokens.sessions')],
+        ]}
+      />
+      <Select
+        label={text('tokens.expiry')}
+        name="days"
+        defaultValue={90}
+        options={[...[7, 30, 90, 365].map(inDays), ['0', text('tokens.never')]]}
+      />
+      <Field label={text('tokens.tags')} name="labels" />
       <TokenProjects />
       <TokenCircles />
       <p>{text('tokens.limits')}</p>

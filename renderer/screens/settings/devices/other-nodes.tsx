@@ -1,21 +1,22 @@
 import { useEffect, useState } from 'react'
 import { useLocation } from 'wouter'
-import { missingOn } from '../../../../node-core/contract/api/nodes.ts'
+import { missingOn, nodes } from '../../../../node-core/contract/api/nodes.ts'
 import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors.ts'
 import { type Text, useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { DamageNotice } from '../../../components/damage-notice.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, PageSection } from '../../../components/parts.tsx'
 import { useOtherComputers } from '../../../queries/computers.ts'
 import { useAddedComputers, useDevices } from '../../../queries/devices.ts'
 import { useIsHostedUser } from '../../../queries/hosting.ts'
-import { type OtherNode, useOtherNodes, useRemoveNode, useSyncNode } from '../../../queries/nodes.ts'
+import { type OtherNode, useOtherNodes } from '../../../queries/nodes.ts'
 import { useStatus } from '../../../queries/status.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { ComputerStates } from '../../network/other-computers.tsx'
 import { AddNode } from './add-node.tsx'
 import { nodeName } from './node-name.ts'
@@ -75,8 +76,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const text = useText()
   const session = useSession()
   const [asking, setAsking] = useState(false)
-  const sync = useSyncNode()
-  const remove = useRemoveNode()
+  const sync = useWrite(nodes['nodes.sync'])
   const { id, state, behind, lacking, lastSynced, trouble, authority } = node
   const url = nodeName(node, text, useOtherComputers())
   const missing = missingOn(node)
@@ -87,8 +87,8 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
         <>
           {(session === undefined || session.may.includes('write')) && (
             <Button
-              disabled={sync.isPending}
-              onClick={() => sync.mutate({ node: id })}
+              aria-busy={sync.isPending}
+              onClick={() => sync.run({ node: id })}
               aria-label={sync.isPending ? undefined : text('nodes.sync.name', { url })}
             >
               {text(sync.isPending ? 'nodes.syncing' : 'nodes.sync')}
@@ -132,19 +132,18 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           {text('nodes.authority')} <bdi dir="ltr">{authority}</bdi>
         </EntryFact>
       )}
-      {sync.error && <ErrorNotice error={sync.error} />}
-      {remove.error && <ErrorNotice error={remove.error} />}
+      <ErrorNotice error={sync.error} />
       {asking && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
+          kind="danger"
           title={text('nodes.remove.title', { url })}
-          action={text('nodes.remove')}
-          danger
-          busy={remove.isPending}
-          confirm={() => remove.mutate({ node: id }, { onSettled: () => setAsking(false) })}
+          submit={text('nodes.remove')}
+          action={(call) => call(nodes['nodes.remove'], { node: id })}
           close={() => setAsking(false)}
         >
           <p>{text('nodes.remove.text')}</p>
-        </Confirm>
+        </FormDialog>
       )}
     </Entry>
   )

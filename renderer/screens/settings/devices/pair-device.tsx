@@ -1,16 +1,20 @@
 import { useEffect, useState } from 'react'
+import type { z } from 'zod'
+import { pairings } from '../../../../node-core/contract/api/pairings.ts'
 import type { HomeServer } from '../../../../node-core/contract/api/servers.ts'
+import { ignoreErrors } from '../../../../node-core/contract/errors.ts'
 import type { ServerFolder } from '../../../../node-core/contract/home-server.ts'
 import { canHaveFullAccess, hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { type Device, type Pairing, useChangePairing, useDevices, usePairings } from '../../../queries/devices.ts'
-import { useChangeNetwork } from '../../../queries/network.ts'
-import { Choice } from '../choice.tsx'
+import { type Device, type Pairing, useDevices, usePairings } from '../../../queries/devices.ts'
+import { useSetLanAccess } from '../../../queries/network.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { SavePhrase, ServerPage, ServerSetup } from './add-server.tsx'
 import { ComputerLink } from './computer-link.tsx'
 import css from './pair-device.module.css'
@@ -45,56 +49,69 @@ export function PairDevice(props: {
   const text = useText()
   const { pending, forComputer, homeServer, folder, restore, via: server } = props.plan
   const via = server?.id
-  const { create, confirm, cancel } = useChangePairing(via)
   const [id, setId] = useState(pending?.pairing)
   const { data, error } = usePairings(id !== undefined, via)
-  const [first] = useState(() => create.mutate)
+  const create = useWrite(pairings['pairings.create'], { answered: ({ pairing }) => setId(pairing) })
+  const confirm = useWrite(
+    async (call, input: z.input<(typeof pairings)['pairings.confirm']['input']>) =>
+      (await call(pairings['pairings.confirm'], input)).device,
+    { answered: props.paired },
+  )
+  const cancel = useWrite(
+    (call, pairing: string) => call(pairings['pairings.cancel'], { pairing, via }).catch(ignoreErrors('not-found')),
+    {
+      done: props.close,
+    },
+  )
+  const { run: start } = create
   useEffect(() => {
-    if (id === undefined) first({ via, homeServer, restore }, { onSuccess: ({ pairing }) => setId(pairing) })
-  }, [id, first, via, homeServer, restore])
+    if (id === undefined) void start({ via, homeServer, restore })
+  }, [id, start, via, homeServer, restore])
 
   function startAgain(): void {
     setSeen(false)
     setId(undefined)
   }
-  const network = useChangeNetwork()
+  // A restart discards the pairing.
+  const network = useWrite(useSetLanAccess(), { done: (restarted) => restarted && startAgain() })
   const isDesktop = useHost().offers('network.set')
-  const openNetwork = () =>
-    network.mutate(true, {
-      // The restart discarded the pairing, so create another.
-      onSuccess(restarted) {
-        if (restarted) startAgain()
-      },
-    })
 
   const pairing = data?.items.find(({ pairing }) => pairing === id)
   // The list may predate the pairing. It has ended only if it appeared and then vanished.
   const [seen, setSeen] = useState(pending !== undefined)
   if (pairing && !seen) setSeen(true)
-  const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
+  const over =
+    seen && data !== undefined && !pairing && !confirm.isDone && ![confirm, cancel, network].some((one) => one.isPending)
   const close = () => {
     // Devices lists a device that waits here, so closing need not reject it. A new server may take hours to start.
-    if (pairing && (via || !pairing.device) && !homeServer && !confirm.isSuccess) cancel.mutate(pairing.pairing)
+    if (pairing && (via || !pairing.device) && !homeServer && !confirm.isDone) void cancel.run(pairing.pairing)
     props.close()
   }
   const refuse = () => {
-    if (pairing) cancel.mutate(pairing.pairing, { onSuccess: props.close })
+    if (pairing) void cancel.run(pairing.pairing)
   }
   const [full, setFull] = useState<Full>(homeServer ? 'yes' : 'no')
   const [asksSheet, setAsksSheet] = useState(false)
   const approve = (backupKey?: string) => {
-    if (pairing) confirm.mutate({ pairing, full: full === 'yes', backupKey }, { onSuccess: props.paired })
+    if (pairing?.device)
+      void confirm.run({
+        pairing: pairing.pairing,
+        fingerprint: pairing.device.fingerprint,
+        full: full === 'yes',
+        backupKey,
+        via,
+      })
   }
   const agree = () => (restore ? setAsksSheet(true) : approve())
   const fault = create.error ?? confirm.error ?? cancel.error ?? network.error ?? error
   // Approval is only this side's half. The device may still fail.
-  const hasConnected = useDevices(confirm.isSuccess).data?.some(
-    (device) => device.did === confirm.data?.did && hasFinishedPairing(device),
+  const hasConnected = useDevices(confirm.isDone).data?.some(
+    (device) => device.did === confirm.answer?.did && hasFinishedPairing(device),
   )
   const outcome = hasConnected ? 'paired' : 'approved'
   const title = restore ? 'server.restore' : homeServer ? 'server.add' : forComputer ? 'nodes.computer.add' : 'devices.add.title'
-  const isComputer = confirm.data !== undefined && canHaveFullAccess(confirm.data.kind)
-  const waits = pairing?.device && !confirm.isSuccess
+  const isComputer = confirm.answer !== undefined && canHaveFullAccess(confirm.answer.kind)
+  const waits = pairing?.device && !confirm.isDone
   if (asksSheet && waits)
     return (
       <Modal title={text('server.restore')} close={close}>
@@ -103,10 +120,10 @@ export function PairDevice(props: {
     )
   return (
     <Modal
-      title={text(waits ? 'devices.confirm.title' : confirm.isSuccess && !restore ? `devices.${outcome}.title` : title)}
+      title={text(waits ? 'devices.confirm.title' : confirm.isDone && !restore ? `devices.${outcome}.title` : title)}
       close={close}
     >
-      {server && !waits && !confirm.isSuccess && (
+      {server && !waits && !confirm.isDone && (
         <p>
           {text('server.via', { name: server.name })}{' '}
           <Button kind="quiet" onClick={() => props.change({ forComputer })}>
@@ -114,16 +131,16 @@ export function PairDevice(props: {
           </Button>
         </p>
       )}
-      {confirm.data && restore && homeServer ? (
+      {confirm.answer && restore && homeServer ? (
         <p role="status">
           {text(hasConnected ? 'server.restore.done' : 'server.restore.running')} <ServerPage address={homeServer} />
         </p>
-      ) : confirm.data ? (
+      ) : confirm.answer ? (
         <>
           <p role="status">
-            {text(isComputer ? `nodes.computer.${outcome}` : `devices.${outcome}.text`, { name: confirm.data.name })}
+            {text(isComputer ? `nodes.computer.${outcome}` : `devices.${outcome}.text`, { name: confirm.answer.name })}
           </p>
-          {confirm.data.kind === 'phone' && !via && <StayAvailable />}
+          {confirm.answer.kind === 'phone' && !via && <StayAvailable />}
           {homeServer && hasConnected && <p>{text('server.paired')}</p>}
           {homeServer && <SavePhrase />}
         </>
@@ -140,21 +157,21 @@ export function PairDevice(props: {
           addresses={data?.addresses ?? []}
           adapters={data?.adapters ?? []}
           certificate={data?.certificate ?? null}
-          openNetwork={openNetwork}
+          openNetwork={() => network.run(true)}
           toDeltaChat={() => {
             close()
             props.toDeltaChat()
           }}
           isRemote={via !== undefined}
           opening={network.isPending}
-          opened={network.isSuccess && (network.data || !isDesktop)}
+          opened={network.isDone && (network.answer || !isDesktop)}
         />
       ) : over ? (
         <p>{text('devices.add.over')}</p>
       ) : create.error ? null : (
         <Loading />
       )}
-      {fault && <ServerError error={fault} />}
+      <ServerError error={fault} />
       <div className={dialog.actions}>
         {pairing?.computerLink && homeServer && (
           <Button kind="quiet" onClick={refuse}>
@@ -181,9 +198,7 @@ export function PairDevice(props: {
             </Button>
           </>
         ) : (
-          <Button onClick={close}>
-            {text(confirm.isSuccess ? 'app.done' : over || homeServer ? 'app.close' : 'app.cancel')}
-          </Button>
+          <Button onClick={close}>{text(confirm.isDone ? 'app.done' : over || homeServer ? 'app.close' : 'app.cancel')}</Button>
         )}
       </div>
     </Modal>
@@ -221,7 +236,7 @@ function Claim(props: {
         <p className={css.soft}>{text('server.may')}</p>
       ) : canHaveFullAccess(device.kind) ? (
         <Choice
-          name={text('devices.confirm.full')}
+          label={text('devices.confirm.full')}
           value={full}
           change={setFull}
           options={(['no', 'yes'] as const).map((value) => ({

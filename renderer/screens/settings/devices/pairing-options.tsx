@@ -7,13 +7,14 @@ import { useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { isPublic } from '../../../connection/public-address.ts'
 import { useConnection } from '../../../queries/connection.ts'
 import type { Pairing } from '../../../queries/devices.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
-import { Option } from '../../pair/option.tsx'
-import { Choice } from '../choice.tsx'
 import css from './pair-device.module.css'
 import { QrCode } from './qr-code.tsx'
 import { TrustPictures } from './trust-pictures.tsx'
@@ -111,7 +112,7 @@ export function PairingOptions(props: {
       {needed && (
         <>
           {!isTrusted && <Certificate fingerprint={needed.fingerprint} />}
-          <Option
+          <Switch
             label={text('devices.add.trusted')}
             more={text('devices.add.trusted.more')}
             checked={isTrusted}
@@ -121,7 +122,7 @@ export function PairingOptions(props: {
       )}
       {offered.length > 1 && (
         <Choice
-          name={text('devices.add.address')}
+          label={text('devices.add.address')}
           value={address}
           change={setChosen}
           options={offered.map((one) => ({
@@ -155,10 +156,9 @@ export function Certificate({ fingerprint }: { fingerprint: string }) {
       <bdi className={css.address} dir="ltr">
         {fingerprint}
       </bdi>
-      <details className={css.certificate}>
-        <summary>{text('devices.add.certificate')}</summary>
+      <Disclosure title={text('devices.add.certificate')}>
         <TrustPictures />
-      </details>
+      </Disclosure>
     </>
   )
 }

@@ -3,10 +3,9 @@ import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { toBase64url } from '../../../base64url.ts'
 import { Button } from '../../../components/button.tsx'
-import fields from '../../../components/forms/fields.module.css'
-import { handleSubmit } from '../../../components/forms/handle-submit.ts'
+import { PlainForm } from '../../../components/forms/form.tsx'
 import { SheetFile } from '../../../components/forms/sheet-file.tsx'
-import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { PhraseField, parseRecoveryPhrase } from '../../locked/phrase-field.tsx'
 
@@ -21,23 +20,17 @@ export function AskSheet(props: { error: unknown; isBusy: boolean; send: (backup
     send(toBase64url(backupKeyOf(words)))
   }
   return (
-    <form className={fields.form} onSubmit={handleSubmit(() => phrase && void submit(phrase))}>
+    <PlainForm busy={isBusy} onSubmit={() => phrase && submit(phrase)}>
       <p>{text('server.restore.sheet')}</p>
       <SheetFile read={setTyped} />
       <PhraseField value={typed} change={setTyped} />
-      {isVivimError(error, 'phrase-mismatch') ? (
-        <Notice kind="danger">
-          <p>{text('server.restore.wrong')}</p>
-        </Notice>
-      ) : (
-        Boolean(error) && <ErrorNotice error={error} />
-      )}
+      <ErrorNotice error={error} words={isVivimError(error, 'phrase-mismatch') && text('server.restore.wrong')} />
       <div className={dialog.actions}>
         <Button onClick={close}>{text('app.close')}</Button>
         <Button type="submit" kind="primary" disabled={!phrase || isBusy}>
           {text('server.restore')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }

@@ -1,16 +1,15 @@
-import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { devices } from '../../../../node-core/contract/api/devices.ts'
 import { deltaChat } from '../../../../node-core/contract/api/social/delta-chat.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { Did } from '../../../../node-core/contract/ids.ts'
-import { useClient } from '../../../app/client-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { Choice } from '../../../components/forms/choice.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { WasItLost } from '../../../components/social/delta-chat/notices.tsx'
-import { useReload } from '../../../queries/api.ts'
 import { type Device, useDevices, useHomeServers } from '../../../queries/devices.ts'
-import css from './device-changes.module.css'
+import { useWrite } from '../../../queries/write.ts'
 import { NeedsPhrase } from './needs-phrase.tsx'
 import { usePeopleOn } from './server-state.tsx'
 
@@ -27,8 +26,6 @@ interface RevokeDeviceProps {
 /** Confirms a revocation, and asks about the devices that this one added. */
 export function RevokeDevice({ device: { did, name, kind }, done, close }: RevokeDeviceProps) {
   const text = useText()
-  const { call } = useClient()
-  const reload = useReload('devices')
   const [isLost, setIsLost] = useState(true)
   const [chosen, setChosen] = useState<Fates>({})
   const server = useHomeServers().find(({ id }) => id === did)
@@ -37,8 +34,8 @@ export function RevokeDevice({ device: { did, name, kind }, done, close }: Revok
     ({ granter, state, current }) => granter === did && state !== 'revoked' && !current,
   )
   const isComputer = kind === 'desktop' || kind === 'server'
-  const revoke = useMutation({
-    async mutationFn() {
+  const revoke = useWrite(
+    async (call) => {
       await call(isLost ? devices['devices.revoke'] : deltaChat['delta-chat.revoke-device'], { device: did })
       const errors: unknown[] = []
       for (const { did: device } of added)
@@ -46,19 +43,16 @@ export function RevokeDevice({ device: { did, name, kind }, done, close }: Revok
           await call(devices[`devices.${chosen[device]}`], { device }).catch((error: unknown) => errors.push(error))
       return errors[0]
     },
-    async onSettled(later, error) {
-      if (isVivimError(error, 'keys-missing')) return
-      await reload()
-      done({ asks: !error && isLost && isComputer, error: error ?? later })
-    },
-  })
+    { done: (error) => done({ asks: isLost && isComputer, error }) },
+  )
   if (isVivimError(revoke.error, 'keys-missing'))
     return (
       <NeedsPhrase
+        error={revoke.error}
         title={text('devices.revoke.name', { name })}
         action={text('devices.revoke')}
         command={`vivim device revoke ${did}${isLost ? '' : ' --not-lost'}`}
-        retry={() => revoke.mutate()}
+        retry={() => revoke.run()}
         close={close}
       />
     )
@@ -68,7 +62,7 @@ export function RevokeDevice({ device: { did, name, kind }, done, close }: Revok
       action={text('devices.revoke')}
       danger
       busy={revoke.isPending}
-      confirm={() => revoke.mutate()}
+      confirm={() => revoke.run()}
       close={close}
     >
       <p>{text('devices.revoke.text')}</p>
@@ -77,21 +71,15 @@ export function RevokeDevice({ device: { did, name, kind }, done, close }: Revok
       <WasItLost isLost={isLost} change={setIsLost} always={isComputer} />
       {isComputer && <p>{text(isLost ? 'devices.revoke.asks' : 'devices.revoke.keeps')}</p>}
       {added.map((one) => (
-        <fieldset key={one.did} className={css.choices}>
-          <legend>{text('devices.added.question', { name: one.name })}</legend>
-          {fates.map((fate) => (
-            <label key={fate}>
-              <input
-                type="radio"
-                name={one.did}
-                checked={chosen[one.did] === fate}
-                onChange={() => setChosen({ ...chosen, [one.did]: fate })}
-              />
-              {text(`devices.added.${fate}`)}
-            </label>
-          ))}
-        </fieldset>
+        <Choice
+          key={one.did}
+          label={text('devices.added.question', { name: one.name })}
+          value={chosen[one.did]}
+          change={(fate) => setChosen({ ...chosen, [one.did]: fate })}
+          options={fates.map((value) => ({ value, label: text(`devices.added.${value}`) }))}
+        />
       ))}
+      <ErrorNotice error={revoke.error} />
     </Confirm>
   )
 }

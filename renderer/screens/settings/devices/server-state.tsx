@@ -6,11 +6,11 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import { Notice } from '../../../components/notice.tsx'
-import { useToast } from '../../../components/overlays/toasts.tsx'
 import { Actions, EntryFact } from '../../../components/parts.tsx'
 import { ProblemList } from '../../../components/problem-list.tsx'
-import { useCaughtUp, useItems, useWrite } from '../../../queries/api.ts'
+import { useItems } from '../../../queries/api.ts'
 import { useJoiningServers } from '../../../queries/devices.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import { AddPerson } from './add-person.tsx'
 import { ServerError } from './server-error.tsx'
@@ -25,14 +25,9 @@ export function usePeopleOn(server: HomeServer | undefined, only?: 'locked' | 'n
 /** The lines that a home server adds to its entry in the list of devices. */
 export function ServerState({ server, may, restore }: { server: HomeServer; may: boolean; restore: (() => void) | undefined }) {
   const text = useText()
-  const toast = useToast()
-  const authorize = useWrite(servers['servers.authorize'], {
-    onSuccess: () => toast({ words: text('server.authorized') }),
-    onSettled: useCaughtUp(),
-  })
+  const authorize = useWrite(servers['servers.authorize'], { confirm: () => text('server.authorized') })
   const backUp = useWrite(servers['servers.back-up'], {
-    onSuccess: ({ done }) => toast({ words: text(done ? 'server.back-up.done' : 'server.back-up.running') }),
-    onSettled: useCaughtUp(),
+    confirm: ({ done }) => text(done ? 'server.back-up.done' : 'server.back-up.running'),
   })
   const { id, name, address, version, here, missing, lastSynced, lastBackup, problems, needsAuthorization, web } = server
   const node = useItems(nodes['nodes.list']).data?.find(({ instance }) => instance === server.instance)
@@ -75,7 +70,7 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
             <>
               <Button onClick={() => setAdding(true)}>{text('household.add')}</Button>
               {webAddress.button(text(web ? 'address.title' : 'address.get'))}
-              <Button disabled={backUp.isPending} onClick={() => backUp.mutate({ device: id })}>
+              <Button aria-busy={backUp.isPending} onClick={() => backUp.run({ device: id })}>
                 {text('server.back-up')}
               </Button>
             </>
@@ -83,7 +78,7 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
           {restore && missing === null && !isUntried && <Button onClick={restore}>{text('server.restore')}</Button>}
         </Actions>
       )}
-      {backUp.error && <ServerError error={backUp.error} />}
+      <ServerError error={backUp.error} />
       {isAdding && <AddPerson server={server} close={() => setAdding(false)} />}
       {webAddress.dialog}
       {problems.length > 0 && (
@@ -95,13 +90,13 @@ export function ServerState({ server, may, restore }: { server: HomeServer; may:
         <Notice kind="warning">
           <p>{text('problems.server-unauthorized', { subject: name })}</p>
           {may && !here && (
-            <Button disabled={authorize.isPending} onClick={() => authorize.mutate({ device: id })}>
+            <Button aria-busy={authorize.isPending} onClick={() => authorize.run({ device: id })}>
               {text('server.authorize')}
             </Button>
           )}
         </Notice>
       )}
-      {authorize.error && <ServerError error={authorize.error} />}
+      <ServerError error={authorize.error} />
     </>
   )
 }

@@ -5,11 +5,11 @@ import { useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact } from '../../../components/parts.tsx'
-import { type SessionEntry, useEndSessions, useSessions } from '../../../queries/sessions.ts'
+import { endSessions, type SessionEntry, useSessions } from '../../../queries/sessions.ts'
 import { Part } from '../part.tsx'
 import { NewLink } from './new-link.tsx'
 import { accessLevelOf } from './session-rights.ts'
@@ -40,17 +40,12 @@ export function SessionsSection() {
 
 function SessionList({ items }: { items: readonly SessionEntry[] }) {
   const text = useText()
-  const end = useEndSessions()
   const [making, setMaking] = useState(false)
   const [asked, setAsked] = useState<readonly SessionEntry[]>()
   // Current session first, then most recently used.
   const sorted = items.toSorted((a, b) => Number(b.current) - Number(a.current) || b.lastUsed - a.lastUsed)
   const others = items.filter(({ current }) => !current)
   const own = items.find(({ current }) => current)
-  const endAsked = () =>
-    end.mutate(asked?.map(({ id }) => id) ?? [], {
-      onSettled: () => setAsked(undefined),
-    })
   return (
     <>
       <Entries>
@@ -58,23 +53,22 @@ function SessionList({ items }: { items: readonly SessionEntry[] }) {
           <SessionLine key={entry.id} entry={entry} end={() => setAsked([entry])} />
         ))}
       </Entries>
-      {end.error && <ErrorNotice error={end.error} />}
       <Actions>
         <Button onClick={() => setMaking(true)}>{text('settings.link.make')}</Button>
         {others.length > 1 && <Button onClick={() => setAsked(others)}>{text('settings.sessions.end.others')}</Button>}
       </Actions>
       {making && <NewLink own={own?.capabilities ?? []} close={() => setMaking(false)} />}
       {asked && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
+          kind="danger"
           title={text('settings.sessions.end.title', { count: asked.length })}
-          action={text('settings.sessions.end.action', { count: asked.length })}
-          danger
-          busy={end.isPending}
-          confirm={endAsked}
+          submit={text('settings.sessions.end.action', { count: asked.length })}
+          action={(call) => endSessions(call, asked)}
           close={() => setAsked(undefined)}
         >
           <p>{text('settings.sessions.end.text', { count: asked.length })}</p>
-        </Confirm>
+        </FormDialog>
       )}
     </>
   )

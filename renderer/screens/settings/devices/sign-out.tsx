@@ -3,8 +3,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { useOfflineState } from '../../../app/offline-context.tsx'
 import type { Session } from '../../../app/session/session.ts'
 import { Button } from '../../../components/button.tsx'
-import { ErrorNotice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Actions } from '../../../components/parts.tsx'
 
 /** Signs out and deletes this browser's key. */
@@ -13,36 +12,23 @@ export function SignOut({ session }: { session: Session }) {
   const { figures } = useOfflineState()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   const [asking, setAsking] = useState(false)
-  const [busy, setBusy] = useState(false)
-  const [error, setError] = useState<unknown>()
-  const leave = async () => {
-    setBusy(true)
-    try {
-      // Success unmounts this component.
-      await session.leave()
-    } catch (failure) {
-      setError(failure)
-      setAsking(false)
-      setBusy(false)
-    }
-  }
   return (
     <>
       <Actions>
         <Button onClick={() => setAsking(true)}>{text('settings.leave')}</Button>
       </Actions>
-      {error !== undefined && <ErrorNotice error={error} />}
       {asking && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
           title={text('settings.leave.title')}
-          action={text('settings.leave.action')}
-          busy={busy}
-          confirm={() => void leave()}
+          submit={text('settings.leave.action')}
+          action={() => session.leave()}
+          reload={false}
           close={() => setAsking(false)}
         >
           <p>{text('settings.leave.text')}</p>
           {waiting > 0 && <p>{text('settings.leave.waiting', { count: waiting })}</p>}
-        </Confirm>
+        </FormDialog>
       )}
     </>
   )

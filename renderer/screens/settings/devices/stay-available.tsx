@@ -1,11 +1,7 @@
-import { useMutation } from '@tanstack/react-query'
-import type { ComputerChoices } from '../../../../node-core/contract/desktop/computer.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { ErrorNotice } from '../../../components/notice.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
 import { useHostRead } from '../../../queries/host.ts'
-import { usePendingValue } from '../../../queries/pending-value.ts'
-import { Option } from '../../pair/option.tsx'
 import css from './pair-device.module.css'
 
 const bothSettings = ['startAtLogin', 'stayAwake'] as const
@@ -21,26 +17,19 @@ export function StayAvailable({
   const text = useText()
   const host = useHost()
   const { data, refetch } = useHostRead('computer.get', host.offers('computer.get'))
-  const change = useMutation({
-    mutationFn: (next: Partial<ComputerChoices>) => host.call('computer.set', next),
-    onSettled: () => refetch(),
-  })
-  const [pending, save] = usePendingValue(change)
   if (!data) return null
-  const choices = { ...data.choices, ...pending }
   return (
     <fieldset className={css.where}>
       <legend>{title ?? text('phone.available')}</legend>
       {names.map((name) => (
-        <Option
+        <Switch
           key={name}
           label={text(`phone.available.${name}`)}
           more={text(`phone.available.${name}.more`)}
-          checked={choices[name]}
-          change={(on) => save({ [name]: on })}
+          checked={data.choices[name]}
+          save={(_, on) => host.call('computer.set', { [name]: on }).finally(refetch)}
         />
       ))}
-      {change.error && <ErrorNotice error={change.error} />}
     </fieldset>
   )
 }

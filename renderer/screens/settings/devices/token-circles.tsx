@@ -1,6 +1,6 @@
 import { circles } from '../../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { Checkbox } from '../../../components/social/controls.tsx'
+import { Checkbox } from '../../../components/forms/fields.tsx'
 import css from '../../../components/social/social.module.css'
 import { useRead } from '../../../queries/api.ts'
 

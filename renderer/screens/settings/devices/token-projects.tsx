@@ -1,6 +1,7 @@
 import { useText } from '../../../app/language/language.tsx'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
+import { Checkbox } from '../../../components/forms/fields.tsx'
 import { distinctNames } from '../../../components/projects/names.ts'
-import { Checkbox, Fold } from '../../../components/social/controls.tsx'
 import { useProjects } from '../../../queries/library/projects.ts'
 
 /** A limit holds ids, or names as they were imported. */
@@ -15,12 +16,12 @@ export function TokenProjects() {
   const open = useProjects().data?.filter(({ rule }) => rule !== 'private') ?? []
   if (open.length === 0) return null
   return (
-    <Fold title={text('tokens.projects')}>
+    <Disclosure title={text('tokens.projects')}>
       <div>
         {distinctNames(open, text).map(([id, name]) => (
           <Checkbox key={id} name="projects" value={id} label={name} />
         ))}
       </div>
-    </Fold>
+    </Disclosure>
   )
 }

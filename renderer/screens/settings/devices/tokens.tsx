@@ -2,14 +2,15 @@ import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
+import { tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
-import { useAssistantActivity, useRevokeToken, useTokens } from '../../../queries/tokens.ts'
+import { useAssistantActivity, useTokens } from '../../../queries/tokens.ts'
 import { AgentSetups } from '../agent-setups.tsx'
 import { NewToken } from './new-token.tsx'
 import { useCircleNames } from './token-circles.tsx'
@@ -59,7 +60,6 @@ export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRe
   const { id, name, scopes, reads, tags, projects, circles, expires, lastUsed, connector } = token
   const text = useText()
   const intl = useIntl()
-  const revoke = useRevokeToken()
   const [asking, setAsking] = useState(false)
   const limits = [...tags, ...useProjectNames(projects), ...useCircleNames(circles)]
   return (
@@ -86,17 +86,16 @@ export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRe
       </EntryFact>
       {connector?.device && <EntryFact>{text('connect.device')}</EntryFact>}
       {asking && (
-        <Confirm
+        <FormDialog
+          role="alertdialog"
+          kind="danger"
           title={name}
-          action={text('tokens.revoke')}
-          danger
-          busy={revoke.isPending}
-          confirm={() => revoke.mutate({ token: id })}
+          submit={text('tokens.revoke')}
+          action={(call) => call(tokens['tokens.revoke'], { token: id })}
           close={() => setAsking(false)}
         >
           <p>{text('tokens.revoke.text')}</p>
-          {revoke.error && <ErrorNotice error={revoke.error} />}
-        </Confirm>
+        </FormDialog>
       )}
     </Entry>
   )

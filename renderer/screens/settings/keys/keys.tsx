@@ -3,10 +3,10 @@ import { Link } from 'wouter'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { Disclosure } from '../../../components/forms/disclosure.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Fact, Facts } from '../../../components/parts.tsx'
-import { Fold } from '../../../components/social/controls.tsx'
 import { useAccount } from '../../../queries/account.ts'
 import { useStatus } from '../../../queries/status.ts'
 import { Part } from '../part.tsx'
@@ -29,7 +29,7 @@ export function KeysSection() {
       <Link href="/help#help-encryption">{text('help.encryption')}</Link>
       {host.offers('keys.about') ? <KeyStorage /> : status.keychain === 'passphrase file' && <ChangePassphrase />}
       {host.offers('locks.settings') && <Locks />}
-      <Fold title={text('settings.keys.account')}>
+      <Disclosure title={text('settings.keys.account')}>
         <Facts>
           {account.name !== null && (
             <Fact name={text('settings.keys.account.name')}>
@@ -44,7 +44,7 @@ export function KeysSection() {
           </Fact>
           <Fact name={text('settings.keys.account.created')}>{intl.formatDate(account.created, { dateStyle: 'long' })}</Fact>
         </Facts>
-      </Fold>
+      </Disclosure>
     </Part>
   )
 }

@@ -1,13 +1,13 @@
-import { useId } from 'react'
+import type { LockSettings } from '../../../../node-core/contract/desktop/shell-keys.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { Button } from '../../../components/button.tsx'
-import fields from '../../../components/forms/fields.module.css'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Select } from '../../../components/forms/fields.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
-import { HelpText, PageSection } from '../../../components/parts.tsx'
-import { useLockSettings } from '../../../queries/locks.ts'
-import choice from '../choice.module.css'
-import css from './keys.module.css'
+import { Actions, HelpText, PageSection } from '../../../components/parts.tsx'
+import { useHostRead } from '../../../queries/host.ts'
+import { useWrite } from '../../../queries/write.ts'
 
 /** Minutes; 0: never. */
 const waits = [0, 1, 5, 15, 30, 60]
@@ -16,43 +16,40 @@ const waits = [0, 1, 5, 15, 30, 60]
 export function Locks() {
   const text = useText()
   const host = useHost()
-  const idle = useId()
-  const { settings, change, error } = useLockSettings()
+  const { data, error, refetch } = useHostRead('locks.settings')
+  const change = useWrite((_, next: LockSettings) => host.call('locks.change', next).finally(refetch))
+  const settings = change.pending ?? data
   return (
     <PageSection title={text('settings.locks')}>
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={change.error ?? error} />
       {settings && (
         <>
-          <label className={choice.option}>
-            <input
-              type="checkbox"
-              checked={settings.withSystem}
-              onChange={({ target }) => change({ ...settings, withSystem: target.checked })}
-            />
-            {text('settings.locks.system')}
-          </label>
-          <div className={css.check}>
-            <label htmlFor={idle}>{text('settings.locks.idle')}</label>
-            <select
-              id={idle}
-              className={fields.field}
-              value={settings.idleMinutes}
-              onChange={({ target }) => change({ ...settings, idleMinutes: Number(target.value) })}
-            >
-              {[...new Set([...waits, settings.idleMinutes])].map((minutes) => (
-                <option key={minutes} value={minutes}>
-                  {text('settings.locks.minutes', { minutes })}
-                </option>
-              ))}
-            </select>
-          </div>
+          <Switch
+            label={text('settings.locks.system')}
+            checked={settings.withSystem}
+            change={(withSystem) => change.run({ ...settings, withSystem })}
+          />
+          <Select
+            label={text('settings.locks.idle')}
+            value={settings.idleMinutes}
+            onChange={({ target }) => change.run({ ...settings, idleMinutes: Number(target.value) })}
+            options={[...new Set([...waits, settings.idleMinutes])].map((minutes) => [
+              String(minutes),
+              text('settings.locks.minutes', { minutes }),
+            ])}
+          />
         </>
       )}
-      <div className={css.choices}>
-        <Button onClick={() => void host.call('locks.windows', undefined)}>{text('settings.locks.windows')}</Button>
-
-        <Button onClick={() => void host.call('locks.everything', undefined)}>{text('settings.locks.everything')}</Button>
-      </div>
+      <Actions>
+        {(['windows', 'everything'] as const).map((what) => (
+          <ActionButton
+            key={what}
+            label={text(`settings.locks.${what}`)}
+            action={() => host.call(`locks.${what}`, undefined)}
+            reload={false}
+          />
+        ))}
+      </Actions>
       <HelpText>{text('settings.locks.everything.text')}</HelpText>
     </PageSection>
   )

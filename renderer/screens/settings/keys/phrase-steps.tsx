@@ -3,14 +3,11 @@ import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
-import { useToast } from '../../../components/overlays/toasts.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { Actions } from '../../../components/parts.tsx'
-import { useReload } from '../../../queries/api.ts'
 import { useScheduledBackups } from '../../../queries/backup.ts'
-import { useConfirmPhrase } from '../../../queries/locks.ts'
 import { PassphraseForm } from '../../locked/passphrase-form.tsx'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
-import { ActionError, useAsyncAction } from '../../locked/use-async-action.tsx'
 import { BrowserPhrase } from '../../welcome/browser-phrase.tsx'
 
 /** Steps to view and confirm the recovery phrase. */
@@ -24,14 +21,10 @@ function DesktopPhraseSteps({ kind }: { kind: 'plain' | 'primary' }) {
   const host = useHost()
   const [asks, setAsks] = useState(false)
   const [written, setWritten] = useState(false)
-  const [run, pending, error] = useAsyncAction()
   const backups = useScheduledBackups().data?.folder
-  const reload = useReload('account', 'status')
   const show = async (given: { passphrase?: string }) => {
     try {
       await host.call('phrase.show', { ...given, ...(backups && { backups }) })
-      // Saving the sheet confirms the phrase.
-      await reload()
       setAsks(false)
     } catch (error) {
       if (isVivimError(error, 'passphrase-needed')) setAsks(true)
@@ -46,32 +39,23 @@ function DesktopPhraseSteps({ kind }: { kind: 'plain' | 'primary' }) {
         <PassphraseForm
           label={text('settings.keys.words.app.show')}
           wrong={false}
-          give={(passphrase) => show({ passphrase })}
+          give={(_, passphrase) => show({ passphrase })}
           cancel={() => setAsks(false)}
         />
       ) : (
-        <>
-          <ActionError error={error} />
-          <Actions>
-            <Button kind={written ? 'plain' : kind} disabled={pending} onClick={() => run(() => show({}))}>
-              {text('settings.keys.words.app.show')}
-            </Button>
-            {!written && <Button onClick={() => setWritten(true)}>{text('settings.keys.words.app.written')}</Button>}
-          </Actions>
-        </>
+        <Actions>
+          <ActionButton kind={written ? 'plain' : kind} label={text('settings.keys.words.app.show')} action={() => show({})} />
+          {!written && <Button onClick={() => setWritten(true)}>{text('settings.keys.words.app.written')}</Button>}
+        </Actions>
       )}
-      {written && <ConfirmPhrase close={() => setWritten(false)} />}
+      {written && (
+        <PhraseForm
+          action={text('settings.keys.words.app.confirm')}
+          give={(_, phrase) => host.call('phrase.confirm', { phrase })}
+          confirm={() => text('settings.keys.words.confirmed')}
+          close={() => setWritten(false)}
+        />
+      )}
     </>
   )
-}
-
-function ConfirmPhrase({ close }: { close: () => void }) {
-  const text = useText()
-  const toast = useToast()
-  const confirm = useConfirmPhrase()
-  const give = async (phrase: string) => {
-    await confirm(phrase)
-    toast({ words: text('settings.keys.words.confirmed') })
-  }
-  return <PhraseForm action={text('settings.keys.words.app.confirm')} give={give} close={close} />
 }
