@@ -27,7 +27,7 @@ const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 
 const ownerScopeUsers = [
   'dispatch/dispatch',
-  'app/(sync|restore/merge)',
+  'app/(library-features|sync|restore/merge)',
   'library/capture/missing-files',
   'library/conversations/(snippets|reading/search-results)',
   'library/projects/locate',

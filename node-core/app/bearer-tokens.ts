@@ -13,7 +13,7 @@ export const sessionOf = (account: Did, token: ApiToken): Omit<VerifiedSession, 
   session: (API_TOKEN_SESSION + token.id) as SessionId,
   capabilities: tokenScopes.filter((scope) => token.scopes.includes(scope)),
   permissions: [
-    ...token.scopes.filter((scope) => scope === 'messages'),
+    ...token.scopes.filter((scope) => scope === 'messages' || scope === 'upload'),
     ...(readsSecretLinks(token) ? (['secret-links'] as const) : []),
   ],
 })

@@ -1,5 +1,6 @@
 /** The features that follow the library's, each after the ones it uses. Those of the network and the social ones have their own files. */
 
+import type { Did } from '../contract/ids.ts'
 import { decoded } from '../contract/method.ts'
 import { newestPosition } from '../log/tail.ts'
 import { internalApi } from './internal-api.ts'
@@ -16,8 +17,11 @@ export const features = socialFeatures
   })
   .add('tokens', {
     hosted: ['tokens'],
-    create: async (context, { hosting, devices }) =>
-      (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
+    async create(context, { hosting, devices, library: { library } }) {
+      const hasTag = async (account: Did, tag: string) =>
+        [...(await library.facets.having(context.accountOf(account).id, 'tag', [tag]))].length > 0
+      return (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices, hasTag })
+    },
   })
   .add('connectors', {
     // For the operator's other accounts. The feature itself refuses invited users.
@@ -98,6 +102,13 @@ export const features = socialFeatures
         web: outbound.createClient(() => {}),
         ownerCall: (account) => internalApi(dispatch(), account),
       })
+    },
+  })
+  .add('uploads', {
+    hosted: ['uploads'],
+    async create(context, { imports: { jobs }, tokens, outbound }) {
+      const { createUploads } = await import('../library/capture/uploads.ts')
+      return createUploads(context, { jobs, tokensOf: tokens.list, web: outbound.createClient(() => {}) })
     },
   })
   .add('sources', {

@@ -65,7 +65,7 @@ export function restrictHostedUsers(
     const method = dispatch.methods[name]
     if (method && !userMayCall(hosted, name, method, state))
       throw new VivimError('forbidden', 'Only the node’s operator can do this.')
-    if (body && name.startsWith('imports.')) return await uploadWithinQuota(account, body, ...call)
+    if (body && /^(?:imports|uploads)\./.test(name)) return await uploadWithinQuota(account, body, ...call)
     const answer = await dispatch.call(...call)
     if (name === 'problems.list') return ownProblems(answer as ProblemList)
     return name === 'status.get' ? withoutNodeDetails(answer as Status) : answer

@@ -5,8 +5,10 @@ import type { Connectors } from '../assistants/connectors/index.ts'
 import type { FeatureHooks } from '../base/feature.ts'
 import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Api } from '../contract/api/index.ts'
+import { ignoreErrors } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { decoded, type Handlers } from '../contract/method.ts'
+import { asOwner } from '../contract/owner-scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { allOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
 import {
@@ -27,7 +29,7 @@ import { threadEntry } from './workers/entry.ts'
 
 /** The parts of other features that the library's rarer calls need. */
 export interface LaterFeatures {
-  readonly tokens: Pick<Tokens, 'handlers' | 'verify'>
+  readonly tokens: Pick<Tokens, 'handlers' | 'list' | 'verify'>
   readonly connectors: Pick<Connectors, 'challengeAt'>
   readonly sharing: { readonly handlers: Pick<Handlers<Api>, 'shares.of-conversations'> }
   readonly circles: { roster(account: Did, circle: string): Promise<unknown> }
@@ -181,7 +183,7 @@ export const libraryFeatures = featureList<LibraryCore>()
     hosted: ['assistant.activity'],
     async create(
       context,
-      { library: { projects, handlers, damage }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
+      { library: { library, projects, handlers, damage }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
     ) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
@@ -196,6 +198,8 @@ export const libraryFeatures = featureList<LibraryCore>()
         retrying: (did, read) => damage.retrying(context.accountOf(did), read),
         isDamaged: async (did) => (await damage.list(context.accountOf(did))).total > 0,
         detailOf: handlers['conversations.get'],
+        titleOf: async (account, id) => (await library.find(asOwner(context.accountOf(account)), id).catch(ignoreErrors()))?.head,
+        nameOfToken: async (account, token) => (await (await later()).tokens.list(account)).find(({ id }) => id === token)?.name,
         apiOf: (account, limits) => internalApi(dispatch(), account, limits),
       })
       damage.onChange(assistant.release)

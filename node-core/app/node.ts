@@ -50,6 +50,7 @@ import { stagingDirectory } from './storage/files.ts'
 import { keychainEntries } from './storage/keychain-entries.ts'
 import { openStore, type StoreOptions } from './storage/store.ts'
 import { withTokenPermissions } from './token-permissions.ts'
+import { countTokenReads } from './token-reads.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchModel'> {
@@ -165,7 +166,12 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
   const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
   const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
   let http: Promise<Http> | undefined
-  const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready, hasHttp: () => http !== undefined }
+  const served = {
+    dispatch: markForegroundCalls(countTokenReads(dispatch, library.services.assistant.countRead)),
+    config,
+    isClosing: () => !ready,
+    hasHttp: () => http !== undefined,
+  }
   const createHttp = async (): Promise<Http> =>
     (await import('../http/server.ts')).createHttp({
       sessions: bearerTokens(sessions, tokens),

@@ -20,7 +20,7 @@ export type SessionId = string & { readonly session: unique symbol }
 /** The prefix of the session id under which an API token calls. */
 export const API_TOKEN_SESSION = 'token:'
 /** What an API token needs besides its capabilities. Every other caller has all of these. */
-export type Permission = 'messages' | 'secret-links'
+export type Permission = 'messages' | 'secret-links' | 'upload'
 
 export type Rights = Pick<CallBase, 'session' | 'permissions'>
 
@@ -61,7 +61,7 @@ export interface Method {
   readonly callers: Callers
   /** The capability that a session needs. If absent, any session may call the method on itself. */
   readonly capability?: Capability
-  /** An API token needs this too. */
+  /** An API token needs this too. A token with `upload` needs nothing else, and can call no other method. */
   readonly permission?: Permission
   /** Required if a token has the rights to call it. Without it, tokens and assistants are refused. */
   readonly reads?: Reads

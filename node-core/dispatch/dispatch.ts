@@ -73,15 +73,22 @@ export function authorize(method: Method, caller: Caller): void {
 
 function authorizeSession(method: Method, caller: Extract<Caller, { kind: 'session' }>): void {
   if (method.callers !== 'session') throw new VivimError('forbidden')
-  // An API token without capabilities has only the “add” scope.
+  if (caller.permissions?.includes('upload')) {
+    if (method.permission === 'upload') return
+    throw new VivimError('forbidden', 'This token can only send conversations to POST /api/v1/uploads.')
+  }
+  // Any other API token without capabilities has only the “add” scope.
   if (caller.session.startsWith(API_TOKEN_SESSION) && caller.capabilities.length === 0) {
     if (method.addOnly) return
-    throw new VivimError('forbidden', 'This token can only add conversations.')
+    throw new VivimError(
+      'forbidden',
+      'This token can only save the browser extension’s captures. To send a file, a text or a link, create one with the “upload” scope.',
+    )
   }
-  if (method.capability && !caller.capabilities.includes(method.capability))
-    throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
   if (method.permission && lacks(caller, method.permission))
     throw new VivimError('forbidden', `This needs the “${method.permission}” scope.`)
+  if (method.capability && !caller.capabilities.includes(method.capability))
+    throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
 }
 
 /** Validates input. Errors name the fields but never echo their values. */

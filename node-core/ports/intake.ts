@@ -76,8 +76,8 @@ export interface Intake {
   /** Returns a test for whether a visible conversation has a message. */
   storedIds(source: Source, key: string): Promise<(id: string) => boolean>
   personal(record: PersonalRecord): Promise<void>
-  /** Visible threads from `source` that have any of these message ids or conversation keys. */
-  holding(source: Source, messages: readonly string[]): Promise<ExistingThread[]>
+  /** Visible threads from `source` that have any of these message ids or conversation keys. Only those that the token `uploader` brought, or else that none did. */
+  holding(source: Source, messages: readonly string[], uploader?: string): Promise<ExistingThread[]>
   /** The structure of a visible conversation. */
   thread(source: Source, key: string): Promise<ExistingThread | undefined>
   /** Finds a visible conversation and returns the title it was imported with. */

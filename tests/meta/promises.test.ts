@@ -25,6 +25,13 @@ const defences = {
     'node-core/account/sessions/sessions: are accepted until their expiry time',
     'node-core/account/sessions/sessions: or signed with the wrong key',
   ],
+  'A stolen upload token': [
+    'tests/security/uploads: are only the upload',
+    'tests/security/uploads: leaves that conversation as it is',
+    'tests/security/uploads: gets the same answer whether the conversation is unknown, known or deleted',
+    'tests/security/uploads: is closed to assistants until its token is allowed',
+    'tests/security/uploads: join no project',
+  ],
   'Hostile export file': ['tests/security/evil-archives: fails with the matching error code and stores nothing'],
   'Hostile content': [
     'tests/security/script-in-content: runs no script injected into an export’s fields',

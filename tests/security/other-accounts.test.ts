@@ -376,6 +376,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
   const chat = (await a.json('chats.open', { who: third })).id
   const message = (await a.json('chats.send', { chat, text: 'Hello' })).id
   const token = (await a.json('tokens.create', { name: 'Script' })).id
+  const uploader = (await a.json('tokens.create', { name: 'Server', scopes: ['upload'] })).id
+  await a.json('uploads.allow', { token: uploader, assistants: false })
   const project = (await a.json('projects.create', { name: 'Mine' })).id
   const theirs: Record<string, unknown> = { circle, share, chat, token, project, post: share, id: share }
   const rest: Record<string, unknown> = {
@@ -392,6 +394,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
 
   const special: Record<string, Record<string, unknown>> = {
     'chats.send': { chat, text: 'taken' },
+    'uploads.allow': { token: uploader, assistants: true },
+    'uploads.undo': { token: uploader },
     'servers.add-person': { circle, device: ids.device },
     'shares.invite': { items: [ids.conversation] },
     'shares.file': { items: [ids.conversation] },
@@ -426,5 +430,5 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
   expect(await a.json('circles.get', { circle })).toMatchObject({ name: 'Private' })
   expect(await a.json('shares.get', { share })).toMatchObject({ state: 'active' })
   expect((await a.json('chats.messages', { chat })).items).toMatchObject([{ text: 'Hello' }])
-  expect((await a.json('tokens.list')).items).toHaveLength(1)
+  expect((await a.json('tokens.list')).items).toHaveLength(2)
 })

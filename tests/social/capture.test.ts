@@ -361,9 +361,33 @@ describe('pasting text or a link to import it', () => {
     expect(await markedIn(note)).toEqual(inPrompt)
   })
 
-  it('refuses, without a fetch, a link that is not a supported share link or whose host resolves to a private address', async () => {
-    for (const link of ['https://chatgpt.com/c/chat01', 'https://chatgpt.com.example/share/share01', `${node.url}/share/share01`])
-      await expect(paste(link)).rejects.toMatchObject({ code: 'bad-request' })
+  it.each([
+    ['https://chatgpt.com.example/share/share01', 'chatgpt.com.example/share/share01'],
+    ['https://www.plots.example/', 'plots.example'],
+    ['Sowing leeks\nhttps://plots.example/leeks?a=1', 'Sowing leeks'],
+    ['ネギの育て方 https://plots.example/negi', 'ネギの育て方'],
+  ])('saves %j, which is no chat, as a snippet without a fetch', async (text, title) => {
+    const conversation = (await paste(text)).id as ConversationId
+    expect(await node.call('conversations.get', { conversation })).toMatchObject({ source: 'vivim', title, messages: 1 })
+    expect((await texts(conversation)).at(-1)).toBe(text.split(/\s/).at(-1))
+    expect(sites.state.requests).toEqual([])
+  })
+
+  it('fetches a share link that a token uploads', async () => {
+    const { id, token } = await node.call('tokens.create', { name: 'Phone', scopes: ['upload'] })
+    const body = 'A chat\nhttps://claude.ai/share/share01'
+    const answer = await fetch(`${node.url}/api/v1/uploads`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}` },
+      body,
+    })
+    expect(await answer.json()).toMatchObject({ state: 'imported', format: 'capture' })
+    const { items } = await node.call('conversations.list', { source: ['claude'] })
+    expect(items.filter(({ uploadedBy }) => uploadedBy?.id === id)).toHaveLength(1)
+  })
+
+  it('refuses, without a fetch, a chat’s link that is no share link or whose host resolves to a private address', async () => {
+    await expect(paste('https://chatgpt.com/c/chat01')).rejects.toMatchObject({ code: 'bad-request' })
     resolved = '10.0.0.1'
     await expect(paste('https://chat.openai.com/share/share01')).rejects.toMatchObject({ code: 'forbidden' })
     expect(sites.state.requests).toEqual([])

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { auth } from '../../contract/api/auth.ts'
 import type { extensionPairing } from '../../contract/api/library/capture.ts'
-import { type Access, type ApiToken, isLimited, type tokens } from '../../contract/api/tokens.ts'
+import { type Access, type ApiToken, isLimited, readsNothing, type tokens } from '../../contract/api/tokens.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -32,6 +32,8 @@ export interface Tokens extends Feature<typeof tokens & typeof extensionPairing 
 }
 
 interface TokensDeps {
+  /** Whether anything in the account's library has this tag. */
+  hasTag(account: Did, tag: string): Promise<boolean>
   hosting: { isActive(account: Did): Promise<boolean>; onSignOut(listener: (account: Did) => void): void }
   devices: { handlers: Handlers<EndAll>; authorization: { capabilitiesOf(account: Did, device: Did): unknown } }
 }
@@ -47,11 +49,12 @@ const capabilityFor: Record<Access['scopes'][number], Capability> = {
   share: 'share',
   messages: 'read',
   add: 'write',
+  upload: 'write',
 }
 
 export function createTokens(
   context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'storage'>,
-  { hosting, devices }: TokensDeps,
+  { hosting, devices, hasTag }: TokensDeps,
 ): Tokens {
   const { clock, random, after, failed } = context
   const store = createTokenStore(context)
@@ -114,6 +117,12 @@ export function createTokens(
     return token
   }
 
+  async function withUnknownTags(account: Did, token: ApiToken): Promise<ApiToken> {
+    const unknownTags: string[] = []
+    for (const tag of token.tags) if (!(await hasTag(account, tag))) unknownTags.push(tag)
+    return unknownTags.length > 0 ? { ...token, unknownTags } : token
+  }
+
   const { grants, verifyAccess } = createGrants(context, { store, find, insert, revoke })
   hosting.onSignOut(interrupt)
 
@@ -153,16 +162,17 @@ export function createTokens(
         return await devices.handlers['sessions.end-all'](input, call)
       },
       async 'tokens.create'(input, { account: did, capabilities }) {
-        const addOnly = input.scopes.includes('add')
+        const addOnly = readsNothing(input)
         if (addOnly && (input.scopes.length > 1 || isLimited(input)))
-          throw new VivimError('bad-request', 'The “add” scope cannot be combined with other scopes or limits.')
+          throw new VivimError('bad-request', 'The scopes “add” and “upload” cannot be combined with other scopes or limits.')
         if (input.scopes.includes('messages') && isLimited(input))
           throw new VivimError('bad-request', 'A token with limits works only with MCP, which reads no messages.')
         if (input.expires !== null && input.expires <= clock.now())
           throw new VivimError('bad-request', 'expires: must be in the future.')
         const scopes = addOnly ? input.scopes : [...new Set(['read' as const, ...input.scopes])]
         const secret = TOKEN_PREFIX + toBase32(random(32))
-        return { ...(await create(did, capabilities, { ...input, scopes }, hashOf(secret))), token: secret }
+        const created = await create(did, capabilities, { ...input, scopes }, hashOf(secret))
+        return { ...(await withUnknownTags(did, created)), token: secret }
       },
       async 'tokens.pair'({ name, key }, { account, capabilities }) {
         const digest = Buffer.from(key, 'hex')
@@ -175,7 +185,10 @@ export function createTokens(
         )
         return { id }
       },
-      'tokens.list': async (_, { account }) => ({ items: await list(account), next: null }),
+      'tokens.list': async (_, { account }) => ({
+        items: await Array.fromAsync(await list(account), (token) => withUnknownTags(account, token)),
+        next: null,
+      }),
       async 'tokens.revoke'({ token }, { account }) {
         if (!(await revoke(account, token))) throw new VivimError('not-found', 'There is no such token.')
         return {}

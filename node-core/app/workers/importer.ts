@@ -14,6 +14,7 @@ import { fileStore } from '../../library/imports/intake/file-store.ts'
 import { createIntake } from '../../library/imports/intake/intake.ts'
 import type { StartImport } from '../../library/imports/job.ts'
 import { readMergedDeletions } from '../../library/imports/merged-deletions.ts'
+import { limitsOfUploads } from '../../library/imports/reading/limits.ts'
 import { fileAccess } from '../../library/imports/reading/local.ts'
 import { type Input, openSource } from '../../library/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../library/imports/run.ts'
@@ -88,7 +89,7 @@ async function run(data: ImporterData): Promise<RunReport> {
   await using reader = await openReader(dataDirectory, shared)
   const blobs = await openBlobs(dataDirectory, () => account, systemRandom, shared && { shared, primary: reader })
   const inputs = await openInput(data.input)
-  await using source = await openSource(inputs, staging.spool, undefined, cancelling.signal)
+  await using source = await openSource(inputs, staging.spool, data.input.upload && limitsOfUploads, cancelling.signal)
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.
   const size = source.files.reduce((sum, file) => sum + file.size, 0)
   await ensureFree(dataDirectory, size + Math.min(size, MARGIN))
@@ -120,6 +121,7 @@ async function run(data: ImporterData): Promise<RunReport> {
       isWatched: 'within' in data.input && data.input.within !== undefined,
       isRepair: 'repair' in data.input,
       onlyDamaged: 'repair' in data.input && data.input.repair === 'damage',
+      upload: data.input.upload,
       keepsDeleted: data.input.keepDeleted,
       wasDeletedBeforeMerge: data.input.keepDeleted
         ? await readMergedDeletions({ reader, account: account.id, keys: () => keys })

@@ -3,12 +3,11 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import type { Tokens } from '../../account/tokens/index.ts'
-import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { conversations } from '../../contract/api/library/conversations.ts'
-import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
+import { type Access, type assistant, readsNothing } from '../../contract/api/tokens.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
-import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { Did } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
 import { problemKinds } from '../../contract/problem-kinds.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
@@ -17,6 +16,7 @@ import type { AssistantText } from '../../library/redaction/index.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp, OnAccess } from '../host.ts'
+import { type Activity, type ActivityDeps, createActivity } from './activity.ts'
 import { withSwitchedCircles } from './circles.ts'
 import {
   DAMAGED,
@@ -34,7 +34,7 @@ import { createTools, type ToolDeps } from './tools.ts'
 import { createTranscriptCache } from './transcript.ts'
 import type { ConnectorSaves } from './writing-tools.ts'
 
-interface AssistantDeps {
+interface AssistantDeps extends ActivityDeps {
   tokens: Pick<Tokens, 'verify'>
   connectors: Pick<Connectors, 'challengeAt'>
   sessions: SessionReads
@@ -56,6 +56,7 @@ type Detail = Pick<typeof conversations, 'conversations.get'>
 export interface Assistant extends Feature<typeof assistant & Detail> {
   /** Forgets what was read from conversations. */
   release(): void
+  readonly countRead: Activity['countRead']
   readonly isDamaged: AssistantDeps['isDamaged']
   readonly apiOf: AssistantDeps['apiOf']
   /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
@@ -75,7 +76,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 }
 
 export function createAssistant(
-  context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'problems' | 'random' | 'storage'>,
   {
     tokens,
     connectors,
@@ -89,20 +90,11 @@ export function createAssistant(
     isDamaged,
     isIncomplete,
     apiOf,
+    titleOf,
+    nameOfToken,
   }: AssistantDeps,
 ): Assistant {
-  const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
-    name: 'assistant.activity',
-    // A query often repeats words of the conversations that it found.
-    source: {
-      conversations: ({ read = [] }) => read,
-      withoutText: (entry) => (entry.subject ? { ...entry, subject: '' } : entry),
-    },
-    subject: 'none',
-    time: ({ time }) => time,
-    groups: ({ read = [] }) => read,
-    limits: () => ({ items: 5000, bytes: 4 << 20 }),
-  })
+  const activity = createActivity(context, { titleOf, nameOfToken })
 
   const transcripts = createTranscriptCache()
   const briefItems = new LRUCache<string, ToolResult>(entryLimit(500))
@@ -151,19 +143,8 @@ export function createAssistant(
     input: Record<string, unknown>,
     grant?: string,
   ): Promise<ToolResult> {
-    const log = (subject: unknown, error: string | null, read: string[] = []): Promise<void> => {
-      const id = toBase32(context.random(16))
-      const entry = {
-        id,
-        time: context.clock.now(),
-        client: given.name,
-        tool,
-        subject: String(subject ?? '').slice(0, 200),
-        error,
-        read,
-      }
-      return activity.put(account, id, entry)
-    }
+    const log = (subject: unknown, error: string | null, read: string[] = []): Promise<void> =>
+      activity.add(account, { client: given.name, tool, subject: String(subject ?? '').slice(0, 200), error, read })
     try {
       const access = isSharedTool(tool) ? await withSwitchedCircles(apiOf(account, given), given) : given
       const refusal = refusalOf(tool, access.scopes, !!access.circles?.length)
@@ -206,21 +187,22 @@ export function createAssistant(
     isDamaged,
     catchUp,
     closeAccount: release,
-    stop: release,
+    countRead: activity.countRead,
+    flush: activity.flush,
+    async stop() {
+      release()
+      await activity.flush()
+    },
     handlers: {
       'assistant.call': ({ tool, input, ...access }, { account }) => run(account, access, tool, input),
-      async 'assistant.activity'(page, { account }) {
-        const { items, next } = await activity.list(account, page)
-        return { items: items.map(({ read: _, ...entry }) => entry), next }
-      },
+      'assistant.activity': (page, { account }) => activity.list(account, page),
       async 'conversations.get'(input, call) {
         const detail = decoded(await detailOf(input, call))
         if ((await call.scope()).open) return detail
         const groups = await groupsOf(context.accountOf(call.account).id)
-        const [last] = (await activity.list(call.account, { group: detail.id, limit: 1 })).items
         const isClosed = detail.private || detail.awaitsAnswer
         const reads = isClosed ? 'none' : isSession(groups, detail.id, detail.source, detail.projectId) ? 'sessions' : 'all'
-        return { ...detail, assistants: { reads, lastRead: last ? { time: last.time, client: last.client } : null } }
+        return { ...detail, assistants: { reads, lastRead: await activity.lastRead(call.account, detail.id) } }
       },
     },
     async routes(app) {
@@ -235,7 +217,7 @@ export function createAssistant(
       })
       app.post(MCP_PATH, async (request, reply) => {
         const { account, token } = await authenticate(request, reply)
-        if (token.scopes.includes('add')) throw new VivimError('forbidden', 'This token can only add conversations.')
+        if (readsNothing(token)) throw new VivimError('forbidden', 'This token can only add conversations.')
         if (Array.isArray(request.body)) throw new VivimError('bad-request', 'Batches are not supported.')
         const { answerMcp, createMcpServer } = await import('./mcp-server.ts')
         const { circles } = await withSwitchedCircles(apiOf(account, token), token)

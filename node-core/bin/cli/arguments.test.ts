@@ -59,7 +59,7 @@ describe('command-line parsing', () => {
     'nonsense',
     'account',
     'account nonsense',
-    'import',
+    'show',
     'imports undo',
     'imports undo a b',
     'list word',

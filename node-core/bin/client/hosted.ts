@@ -1,4 +1,5 @@
 /** Calls an account on another node over HTTPS, signed in with its recovery phrase. */
+import { authorityAt } from '../../adapters/peer-http/authority.ts'
 import { createRequester } from '../../adapters/peer-http/transport.ts'
 import { type Api, api } from '../../contract/api/index.ts'
 import { attempt } from '../../contract/attempt.ts'
@@ -18,12 +19,25 @@ export interface HostedClient extends Pick<NodeClient, 'call'> {
   readonly authority?: string | undefined
 }
 
-/** Splits a node's address or invite link. Error: `bad-request`, also if the phrase would travel unencrypted. */
+/** Splits a node's address or invite link. Error: `bad-request`, also if a secret would travel unencrypted. */
 export function parseHostAddress(text: string): { origin: string; code: string | undefined } {
   const url = URL.parse(text)
   if (url?.protocol !== 'https:' && !(url?.protocol === 'http:' && isLoopbackHost(url.hostname)))
     throw new VivimError('bad-request', 'Give an address that starts with https://, like https://vivim.example.org.')
   return { origin: url.origin, code: /^#join=([\w-]+)$/.exec(url.hash)?.[1] }
+}
+
+/** A secret goes to the host, so a certificate authority that the system does not trust needs its fingerprint. */
+export async function confirmedAuthority(
+  origin: string,
+  agreed: string | undefined,
+  signal: AbortSignal,
+): Promise<PeerAuthority | undefined> {
+  if (agreed === undefined) return undefined
+  const shown = await authorityAt(origin, signal)
+  if (shown && shown.fingerprint !== agreed.toUpperCase())
+    throw new VivimError('certificate-unknown', 'The host’s certificate has another fingerprint. Nothing was sent.')
+  return shown
 }
 
 /** Signs in. If the account is not there and `code` is given, creates it. Errors: those of `hosting.sign-up` and `hosting.recover`. */

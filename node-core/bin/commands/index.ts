@@ -26,6 +26,7 @@ import { searchCommand } from './library/search.ts'
 import { setupCommand } from './library/setup.ts'
 import { setupConnectorCommand } from './library/setup-connector.ts'
 import { showCommand } from './library/show.ts'
+import { uploadsCommands } from './library/uploads.ts'
 import { watchCommands } from './library/watch.ts'
 import { backupCommands } from './server/backup.ts'
 import { configCommands } from './server/config.ts'
@@ -79,6 +80,7 @@ export const topics: readonly Topic[] = [
       ...noteCommands,
       deleteCommand,
       ...importsCommands,
+      ...uploadsCommands,
       ...watchCommands,
       exportCommand,
     ],

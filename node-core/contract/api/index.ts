@@ -26,6 +26,7 @@ import { projects } from './library/projects.ts'
 import { search } from './library/search.ts'
 import { sessions } from './library/sessions.ts'
 import { snippets } from './library/snippets.ts'
+import { uploads } from './library/uploads.ts'
 import { watching } from './library/watching.ts'
 import { live } from './live.ts'
 import { mail } from './mail.ts'
@@ -144,6 +145,7 @@ export const api = {
   ...assistant,
   ...connectors,
   ...capture,
+  ...uploads,
   ...extensionPairing,
   ...agents,
   ...brief,

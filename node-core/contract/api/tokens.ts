@@ -4,11 +4,23 @@ import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { circleId } from '../social/policy.ts'
-import { assistantReads, cursor, did, label, limitOf, nothing, pageOf, time, workingFolder } from './fields.ts'
+import {
+  assistantReads,
+  conversationId,
+  count,
+  cursor,
+  did,
+  label,
+  limitOf,
+  nothing,
+  pageOf,
+  time,
+  workingFolder,
+} from './fields.ts'
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
-export const allTokenScopes = [...tokenScopes, 'messages', 'add'] as const
+export const allTokenScopes = [...tokenScopes, 'messages', 'add', 'upload'] as const
 export const assistantToolNames = [
   'search',
   'read_conversation',
@@ -29,7 +41,9 @@ const access = z.object({
     .min(1)
     .max(4)
     .default(['read'])
-    .describe('`messages` opens the chats with friends. `add` stands alone, and allows only saving captured conversations.'),
+    .describe(
+      '`messages` opens the chats with friends. `add` allows only the browser extension’s captures, and `upload` only `uploads.send`. Each of those two stands alone.',
+    ),
   reads: assistantReads.optional().describe('Absent: all. `sessions` restricts the token to MCP.'),
   tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
   projects: z
@@ -45,6 +59,9 @@ const access = z.object({
   showSecrets: z.boolean().optional().describe('MCP returns credentials instead of removing them.'),
 })
 export type Access = z.output<typeof access>
+
+/** Whether the token can only add conversations. */
+export const readsNothing = ({ scopes }: Pick<Access, 'scopes'>): boolean => scopes.includes('add') || scopes.includes('upload')
 
 /** Whether the token has a limit, and so works only with MCP. */
 export const isLimited = ({ reads, tags, projects, circles }: Pick<Access, 'reads' | 'tags' | 'projects' | 'circles'>): boolean =>
@@ -65,6 +82,7 @@ export const apiToken = access
     expires: time.nullable(),
     lastUsed: time.nullable(),
     connector: connector.optional(),
+    unknownTags: z.array(z.string()).optional().describe('Those of `tags` that no conversation has, so that they open nothing.'),
     secretLinks: z
       .literal(true)
       .optional()
@@ -80,16 +98,21 @@ const activity = z.object({
   id: z.string(),
   time,
   client: z.string(),
-  tool: z.enum(assistantToolNames),
-  subject: z.string().describe('The search query, or the id of the conversation, post or draft.'),
+  tool: z.enum([...assistantToolNames, 'api']).describe('`api`: a token’s reads through the API, during up to ten minutes.'),
+  subject: z.string().describe('The search query, or the id of the conversation, post or draft. For `api`, the methods.'),
   error: z.string().nullable(),
+  requests: count.optional().describe('For `api`: how many reads.'),
+  conversations: z
+    .array(z.object({ id: conversationId, title: z.string().nullable() }))
+    .describe('Up to three of those that it read, with their present titles. Deleted ones are left out.'),
+  conversationCount: count,
 })
 export type AssistantActivity = z.output<typeof activity>
 
 export const tokens = defineMethods({
   'tokens.create': {
     http: 'POST /api/v1/tokens',
-    summary: 'Creates an API token. The secret is returned only once. Every scope but `add` includes reading.',
+    summary: 'Creates an API token. The secret is returned only once. Every scope but `add` and `upload` includes reading.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -138,7 +161,7 @@ export const assistant = defineMethods({
   'assistant.activity': {
     http: 'GET /api/v1/assistant/activity',
     shows: [],
-    summary: 'Lists recent MCP tool calls, newest first.',
+    summary: 'Lists recent MCP tool calls and tokens’ reads, newest first.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

@@ -13,6 +13,8 @@ const original = z.union([
 const clues = z.array(z.string().max(1000)).max(8).exactOptional()
 const startedIn = z.object({ hashes: clues, names: clues, isUnknown: z.boolean().exactOptional() })
 
+const uploaded = z.object({ remote: z.string().max(2000).exactOptional() })
+
 export type Original = z.output<typeof original>
 
 /** What a program records of a session's folders, besides `project.id` and its steps. With none of them, they are unknown. */
@@ -41,6 +43,8 @@ export interface Origins {
   saved: string[]
   /** Set on a snippet that is open to the assistants that read coding sessions. */
   withSessions?: boolean
+  /** The git remote that a token stated for its upload. */
+  remote?: string
 }
 
 export function originsOf(extra: JsonObject | undefined): Origins {
@@ -56,6 +60,7 @@ export function originsOf(extra: JsonObject | undefined): Origins {
     originals,
     saved,
     ...startedIn.safeParse(extra?.['startedIn'] ?? {}).data,
+    ...uploaded.safeParse(extra?.['uploaded']).data,
   }
 }
 
@@ -73,7 +78,8 @@ function fitting<Item>(items: readonly Item[]): Item[] {
 /** The origins as a stored field, so that Private is decided without reading any content. Undefined if there are none. */
 export function originsField(extra: JsonObject | undefined): Origins | undefined {
   const all = originsOf(extra)
-  if (all.folders.length + all.originals.length + all.saved.length === 0 && !extra?.['startedIn']) return undefined
+  if (all.folders.length + all.originals.length + all.saved.length === 0 && !extra?.['startedIn'] && !extra?.['uploaded'])
+    return undefined
   const folders = fitting(all.folders)
   const hasMoreFolders = all.hasMoreFolders || folders.length < all.folders.length
   return { ...all, folders, hasMoreFolders, originals: fitting(all.originals), saved: fitting(all.saved) }

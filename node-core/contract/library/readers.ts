@@ -1,7 +1,7 @@
 /** The agent programs and tokens that can read a library, so that the user can be told before adding to it. */
 import type { AssistantReads } from '../api/fields.ts'
 import { agentNames, type Setup } from '../api/library/agents.ts'
-import type { ApiToken } from '../api/tokens.ts'
+import { type ApiToken, readsNothing } from '../api/tokens.ts'
 
 export interface Reader {
   readonly name: string
@@ -20,7 +20,7 @@ export function readersOf(
   const programs = [...items, ...others].flatMap(({ target, reads, readsChosen = true, limited = false }) =>
     target !== 'command' && reads ? [{ name: agentNames[target], reads, isLimited: limited, isChosen: readsChosen }] : [],
   )
-  const reading = tokens.filter(({ scopes, expires }) => !scopes.includes('add') && (expires === null || expires > now))
+  const reading = tokens.filter((token) => !readsNothing(token) && (token.expires === null || token.expires > now))
   return [
     ...programs,
     ...reading.map(({ name, reads, tags, projects }) => ({

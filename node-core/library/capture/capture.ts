@@ -3,8 +3,8 @@
 import { text as readText } from 'node:stream/consumers'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { Captured, capture, SourceList } from '../../contract/api/library/capture.ts'
-import { type Capture, type ChatSite, captureLimits, linkSiteOf } from '../../contract/capture.ts'
-import { catalogue, type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
+import { type Capture, type ChatSite, linkSiteOf } from '../../contract/capture.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
 import type { HttpClient } from '../../ports/web.ts'
@@ -13,8 +13,9 @@ import type { ImportJobs } from '../imports/index.ts'
 import { createExtensionFolder } from './extension-folder.ts'
 import { createLinkCopies, type LinkCopies, type OwnerCall } from './link-copies.ts'
 import { missingFiles } from './missing-files.ts'
+import { type Bytes, chatLinkIn, failureOf, limited, wrapped } from './received.ts'
 import { createRefusedLinks } from './refused-links.ts'
-import { fetchShare, linkIn, parseLink } from './share-links.ts'
+import { fetchShare, parseLink } from './share-links.ts'
 import { createSources } from './sources.ts'
 
 interface CaptureDeps {
@@ -31,7 +32,6 @@ interface SaveOptions {
   isPrivate?: boolean | undefined
   restoresDeleted: boolean
 }
-type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
 /** Browsers stop an extension's worker whose request takes 30 seconds. */
 const WAIT_MS = 20_000
@@ -39,22 +39,6 @@ const MAX_WAITING = 20
 /** The prefix of `session` in the import that an automatic save makes. */
 const AUTOMATIC = 'extension '
 const MATCHING = 'matching share links with imports'
-
-async function* limited(bytes: Bytes): AsyncIterable<Uint8Array> {
-  let size = 0
-  for await (const piece of bytes) {
-    size += piece.length
-    if (size > captureLimits.bytes) throw new VivimError('too-large', 'A capture can have 64 MiB. Import an export instead.')
-    yield piece
-  }
-}
-
-/** The prefix fixes the import's format, so an add-only token cannot send an archive or another format's edits. */
-async function* wrapped(bytes: Bytes, time: number, isAutomatic: boolean): AsyncIterable<Uint8Array> {
-  yield Buffer.from('{"vivimCapture":')
-  yield* limited(bytes)
-  yield Buffer.from(`,"time":${time},"automatic":${isAutomatic}}`)
-}
 
 export function createCapture(
   context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'problems' | 'records' | 'scheduler' | 'storage'>,
@@ -122,7 +106,7 @@ export function createCapture(
     if (automatic) await jobs.forgetEarlier(owner, record)
     const run = toBase32(id) as ImportId
     const { error, report, state } = record
-    if (error) throw new VivimError(error.code in catalogue ? (error.code as ErrorCode) : 'internal', error.detail)
+    if (error) throw failureOf(error)
     if (state === 'cancelled') throw new VivimError('cancelled')
     const unsaved = { id: null, import: run, messages: 0, incomplete: false, missingFiles: 0 }
     if (state !== 'done' || !report) return unsaved
@@ -187,7 +171,7 @@ export function createCapture(
         const answer = answerIn(input)
         const text = await readText(limited(body.bytes))
         if (text.trim() === '') throw new VivimError('import-empty')
-        const link = linkIn(text)
+        const link = chatLinkIn(text)
         const captured = link
           ? await fetchOrKeep(account, link, input.private === true, signal)
           : { site: 'text', replies: [text], ...answer }

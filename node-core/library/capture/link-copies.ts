@@ -11,6 +11,7 @@ import { type ChatSite, chatSites, isShareKey, linkSiteOf } from '../../contract
 import { sources } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, type MessageId, toBase32 } from '../../contract/ids.ts'
+import { uploadOf } from '../../contract/library/uploads.ts'
 import type { Output } from '../../contract/method.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { headOf, rowsAt, states } from '../conversations/index.ts'
@@ -61,8 +62,8 @@ interface Original {
 }
 
 /**
- * The same site's conversations that begin with the copy's messages, or are a beginning of them. Other links' copies are left
- * out.
+ * The same site's conversations that begin with the copy's messages, or are a beginning of them. Other links' copies and uploads
+ * are left out.
  */
 async function originalsOf(call: OwnerCall, copy: Output<Api['conversations.get']>): Promise<Original[]> {
   const said = await saidIn(call, copy.id)
@@ -78,7 +79,7 @@ async function originalsOf(call: OwnerCall, copy: Output<Api['conversations.get'
     for (const { conversation, message } of items) {
       if (!conversation || conversation.id === copy.id || found.get(conversation.id)?.replacesCopy) continue
       const { id, key, archived, private: isPrivate } = await call('conversations.get', { conversation: conversation.id })
-      const theirs = isShareKey(key) ? [] : await saidIn(call, id, message)
+      const theirs = isShareKey(key) || uploadOf(key) ? [] : await saidIn(call, id, message)
       const common = said.slice(0, theirs.length)
       if (common.length < Math.min(2, said.length) || common.some((one, at) => one !== theirs[at])) continue
       found.set(id, { id, replacesCopy: common.length === said.length && !archived && (isPrivate || !copy.private) })

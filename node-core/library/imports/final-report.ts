@@ -68,6 +68,24 @@ function partialReport(record: ImportRecord, { conversations, added, documents }
   }
 }
 
+/**
+ * The record of all of a token's uploads, from that of the latest. It keeps only what the store counted. In particular, the account
+ * holder that an upload names must not become one of the user's own names.
+ */
+export function recordOfUploads({ name, started, finished, format, report }: ImportRecord, id: Uint8Array): ImportRecord {
+  const { imported, updated, unchanged } = (report ?? emptyRunReport).conversations
+  const { added } = (report ?? emptyRunReport).messages
+  const found: RunReport = {
+    ...emptyRunReport,
+    conversations: { ...emptyRunReport.conversations, imported, updated, unchanged },
+    messages: { ...emptyRunReport.messages, total: added, added },
+    documents: report?.documents ?? 0,
+  }
+  const empty = { finished, conversations: 0, messages: 0, staged: '', paths: [], report: null, error: null }
+  const end = { state: 'done', finished: finished ?? started, seconds: 0, found, stored: null, error: null } as const
+  return finishRecord({ ...empty, id, state: 'done', name, started, format }, end)
+}
+
 /** The report's counts. Its event cannot be erased, so it holds no names. */
 export function reportForEvent({ holder: _, error: __, ...report }: ImportReport): Record<string, unknown> {
   return { ...report, name: '', warnings: [], conversations: { ...report.conversations, unreadable: [] } }

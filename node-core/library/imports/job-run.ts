@@ -1,17 +1,21 @@
 /** Runs one import job and persists its outcome. */
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { fromBase32 } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
-import { finishRecord, reportForEvent } from './final-report.ts'
+import { finishRecord, recordOfUploads, reportForEvent } from './final-report.ts'
 import { type ImportJobsDeps, type Job, notifyListeners, type StartImport, saveJob, toReportError } from './job.ts'
-import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
+import { deleteQuery, type ImportOwner, type ImportRecord, putQuery } from './records.ts'
 import type { RunReport } from './run.ts'
 
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
-const inputOf = ({ staged, name, paths, within, restoresDeleted, repair }: ImportRecord): StartImport['input'] => ({
-  ...(staged ? { staged, name } : { paths, ...(within !== undefined && { within }), ...(repair && { repair }) }),
+const inputOf = ({ staged, name, paths, within, restoresDeleted, repair, upload }: ImportRecord): StartImport['input'] => ({
+  ...(staged
+    ? { staged, name: upload?.file ?? name }
+    : { paths, ...(within !== undefined && { within }), ...(repair && { repair }) }),
   ...(!restoresDeleted && { keepDeleted: true }),
+  ...(upload && { upload }),
 })
 
 /** `isClosing` returns true while the node or the job's account is closing. */
@@ -89,14 +93,14 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     job.record = { ...job.record, state: 'checking' }
     job.progress = { ...job.progress, phase: 'checking', bytes: 0, since: clock.monotonic() }
     await saveJob(parts, job)
-    const { id, name, format, answer } = job.record
+    const { id, name, format, answer, upload } = job.record
     if (job.record.private) await parts.privateImports.begin(account, id)
     if (job.record.download) await parts.privateImports.beginDownload(account, id, name)
     // This event cannot be erased, and a file's name may be the title of a chat.
-    await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name: '', format }] }])
+    if (!upload) await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name: '', format }] }])
     job.running = parts.start({
       account,
-      import: id,
+      import: upload ? fromBase32(upload.into) : id,
       input: inputOf(job.record),
       answer,
       onFormat(found) {
@@ -118,19 +122,27 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
   /** Persists the outcome. A failed import is undone first, which hides its content. */
   async function settle(job: Job): Promise<void> {
     const { account } = job
-    const { id, state, staged, report } = job.record
+    const { id, state, staged, report, upload } = job.record
     if (job.record.private) await parts.privateImports.end(account, id)
     const changes: Change[] = []
     if (state === 'failed') changes.push({ type: 'imports.undone', parts: [{ import: id }] })
     if (state !== 'interrupted' && report)
       changes.push({ type: 'imports.completed', parts: [{ import: id, report: reportForEvent(report) }] })
-    if (changes.length > 0) await append(account.id, changes)
+    // An upload shares its import with the token's earlier ones, which its failure must not undo.
+    if (changes.length > 0 && !upload) await append(account.id, changes)
     // A resumable import keeps its staged file, and so does one that waits for an answer.
     const over = state === 'done' || (state === 'failed' && !job.record.error?.choices)
     if (over) job.record = { ...job.record, staged: '' }
-    await saveJob(parts, job)
+    await (upload && state === 'done' ? joinEarlierUploads(job, fromBase32(upload.into)) : saveJob(parts, job))
     // If removal fails, the next startup deletes the unreferenced file.
     if (over && staged) await parts.staged.remove(account, staged).catch((fault) => onError?.(fault, 'removing a staged file'))
+  }
+
+  /** The list of imports has one entry for each token, so an upload's own record ends here. */
+  async function joinEarlierUploads({ account, record }: Job, into: Uint8Array): Promise<void> {
+    const keys = keysOf(account.id)
+    const total = (await parts.isUndone(account.id, into)) ? [] : [putQuery(account.id, keys, recordOfUploads(record, into))]
+    await write([deleteQuery(account.id, keys, record), ...total])
   }
 
   /** Marks a job as failed if the node stopped after undoing it. Resuming would only import hidden content. */

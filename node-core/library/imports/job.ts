@@ -6,7 +6,7 @@ import type { IntakeCounts } from '../../ports/intake.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { findingOf } from './findings.ts'
-import { type ImportOwner, type ImportRecord, putQuery } from './records.ts'
+import { type ImportOwner, type ImportRecord, putQuery, type Upload } from './records.ts'
 import type { RunProgress, RunReport } from './run.ts'
 
 /** An import running in a worker thread. */
@@ -20,6 +20,7 @@ export interface StartImport {
   /** `within` is a base folder that the paths must not escape. */
   input: ({ paths: string[]; within?: string; repair?: true | 'damage' } | { staged: string; name: string }) & {
     keepDeleted?: true
+    upload?: Upload
   }
   answer?: ImportRecord['answer']
   onFormat(format: string): void

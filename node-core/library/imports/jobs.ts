@@ -1,7 +1,7 @@
 /**
  * The import queue, with upload, cancel, resume and undo. Each account runs one import at a time, and accounts take turns.
  * Invariants: a job's row tracks its current phase. A job stopped by a crash resumes at startup. A failed job leaves no
- * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
+ * visible content, unless it is a token's upload. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
 import { hexOf } from '../../util/bytes.ts'
@@ -9,7 +9,16 @@ import { createLocks } from '../../util/lock.ts'
 import { finishRecord } from './final-report.ts'
 import { type ImportJobsDeps, type Job, type LiveProgress, notifyListeners, saveJob } from './job.ts'
 import { createJobRun } from './job-run.ts'
-import { deleteQuery, findImport, type ImportOwner, type ImportRecord, importsIn, listImports, putQuery } from './records.ts'
+import {
+  deleteQuery,
+  findImport,
+  type ImportOwner,
+  type ImportRecord,
+  importsIn,
+  listImports,
+  putQuery,
+  type Upload,
+} from './records.ts'
 
 export interface ImportJobs {
   /** Receives an upload. Resolves once it is staged and queued. */
@@ -19,6 +28,13 @@ export interface ImportJobs {
     bytes: AsyncIterable<Uint8Array>,
     options?: Pick<ImportRecord, 'watched' | 'session' | 'answer' | 'private' | 'restoresDeleted'>,
   ): Promise<ImportRecord>
+  /** Like `receive`, for a token. The user's own imports go first. `ended` resolves when the job is no longer active. */
+  receiveUpload(
+    account: ImportOwner,
+    name: string,
+    bytes: AsyncIterable<Uint8Array>,
+    options: Pick<ImportRecord, 'answer'> & { upload: Upload },
+  ): Promise<{ ended: Promise<ImportRecord> }>
   /** Queues local files and folders. */
   openPaths(
     account: ImportOwner,
@@ -163,7 +179,8 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     if (left === 'gave-way') await putBack(job)
     else {
       if (left === 'loose') loose.set(hexOf(job.record.id), { account: id, record: job.record })
-      if (job.record.state === 'done' && !closing) for (const listener of doneListeners) listener(job.account, job.record)
+      if (job.record.state === 'done' && !job.record.upload && !closing)
+        for (const listener of doneListeners) listener(job.account, job.record)
       release(job)
       if (!closing) parts.onEnd(id)
     }
@@ -187,28 +204,39 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     return { record, progress: null }
   }
 
+  async function receive(
+    account: ImportOwner,
+    name: string,
+    bytes: AsyncIterable<Uint8Array>,
+    options?: Partial<ImportRecord>,
+  ): Promise<Job> {
+    const job = begin(account, { ...newRecord(name, 'receiving'), ...options })
+    let staged: string | undefined
+    try {
+      const received = await parts.staged.put(account, bytes, (total) => {
+        job.progress = { ...job.progress, bytes: total }
+        notifyListeners(job)
+      })
+      staged = received.name
+      if (received.size === 0) throw new VivimError('import-empty')
+      job.record = { ...job.record, staged }
+      await enqueue(job)
+      return job
+    } catch (error) {
+      release(job)
+      if (staged) await parts.staged.remove(account, staged)
+      throw error
+    }
+  }
+
   return {
     onDone: (listener) => void doneListeners.push(listener),
     get,
     idle,
-    async receive(account, name, bytes, options) {
-      const job = begin(account, { ...newRecord(name, 'receiving'), ...options })
-      let staged: string | undefined
-      try {
-        const received = await parts.staged.put(account, bytes, (total) => {
-          job.progress = { ...job.progress, bytes: total }
-          notifyListeners(job)
-        })
-        staged = received.name
-        if (received.size === 0) throw new VivimError('import-empty')
-        job.record = { ...job.record, staged }
-        await enqueue(job)
-        return job.record
-      } catch (error) {
-        release(job)
-        if (staged) await parts.staged.remove(account, staged)
-        throw error
-      }
+    receive: async (...given) => (await receive(...given)).record,
+    async receiveUpload(account, name, bytes, options) {
+      const job = await receive(account, name, bytes, { ...options, watched: true, session: `upload ${options.upload.token}` })
+      return { ended: released(job).then(() => job.record) }
     },
     async openPaths(account, name, paths, options) {
       const job = begin(account, { ...newRecord(name, 'waiting'), paths, ...options })

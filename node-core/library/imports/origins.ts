@@ -6,6 +6,7 @@
 import { posix, win32 } from 'node:path'
 import type { Conversation, Json, JsonObject, Part } from '../../contract/content.ts'
 import { MAX_FOLDERS, type StatedFolders } from '../../contract/library/origins.ts'
+import { uploadOf } from '../../contract/library/uploads.ts'
 import { commandInput, folderIn } from '../../text/tools/inputs.ts'
 import { isCopy } from './formats/codex/copies.ts'
 import { obj, objects, text } from './formats/fields.ts'
@@ -146,6 +147,8 @@ function recordStart(conversation: Conversation, { start, branch, ...stated }: S
 
 /** Changes the conversation in place. */
 export function recordOrigins(conversation: Conversation): void {
+  // A stored upload, in a repair or an export, has its origins already, and must not gain a project.
+  if (conversation.extra?.['uploaded'] && uploadOf(conversation.key)) return
   const stated = workOf(conversation)?.folders(conversation)
   if (stated) recordStart(conversation, stated)
   const workedIn = listFolders(foldersIn(conversation, stated ?? {}), conversation.project?.id)

@@ -1,12 +1,22 @@
 /** Stores import records, one row each. Identifying details are encrypted. */
 import { type ImportReport, importStates } from '../../contract/api/library/imports.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { Did, ImportId } from '../../contract/ids.ts'
 import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { type StoredImportReport, upgradeStoredReport } from './findings.ts'
 
 export type ImportState = (typeof importStates)[number]
+/** One upload by a token, with what the token said about it. */
+export interface Upload {
+  token: string
+  /** The import that holds all of the token's uploads. */
+  into: ImportId
+  file: string
+  folder?: string | undefined
+  /** Without credentials, as `normalRemote` gives it. */
+  remote?: string | undefined
+}
 /** A decrypted import record. */
 export interface ImportRecord {
   id: Uint8Array
@@ -35,6 +45,8 @@ export interface ImportRecord {
   private?: boolean | undefined
   /** The user asked to bring back the deleted conversations in it. Otherwise they are left out. */
   restoresDeleted?: boolean | undefined
+  /** Set while a token's upload is imported. When it succeeds, the record of `upload.into` replaces this one. */
+  upload?: Upload | undefined
   format: string | null
   report: ImportReport | null
   error: NonNullable<ImportReport['error']> | null
@@ -77,6 +89,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         answer,
         private: record.private,
         download: record.download,
+        upload: record.upload,
         restoresDeleted: record.restoresDeleted,
         format,
         report,

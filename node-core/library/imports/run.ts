@@ -16,9 +16,11 @@ import { knownSessions } from './incremental/known-sessions.ts'
 import type { SessionRecords } from './incremental/store.ts'
 import { validateSource } from './reading/check.ts'
 import { decodeSource } from './reading/encoding.ts'
+import type { Upload } from './records.ts'
 import { readRoutes, routeFiles } from './routing.ts'
 import { countConversation } from './rules.ts'
 import { createTally, type Finding } from './tally.ts'
+import { confinedIntake, routeUpload } from './uploaded.ts'
 
 export interface RunProgress {
   phase: 'checking' | 'importing'
@@ -46,9 +48,11 @@ export interface RunDeps {
   wasDeletedBeforeMerge?: ((...session: Parameters<Intake['keepDeleted']>) => boolean) | undefined
   /** The files have not changed, so it only updates what the library still has of them. */
   isRepair?: boolean
+  /** Set for a token's upload. */
+  upload?: Upload | undefined
   intake: Intake
   /** Without it, every file is read whole. */
-  records?: SessionRecords
+  records?: SessionRecords | undefined
   /** Stores an attachment and returns its blob id. */
   store(bytes: AsyncIterable<Uint8Array>): Promise<string>
   clock: Clock
@@ -64,7 +68,13 @@ const PROGRESS_EVERY = 100
 /** Validates, parses and stores an export. Propagates read errors. Stores no new conversation if validation fails. */
 export async function runImport(deps: RunDeps, signal: AbortSignal): Promise<RunReport> {
   try {
-    return await importSource(deps, signal)
+    const { upload, intake, clock } = deps
+    const confined = upload && {
+      intake: confinedIntake(intake, upload, clock.now()),
+      records: undefined,
+      wasDeletedBeforeMerge: undefined,
+    }
+    return await importSource({ ...deps, ...confined }, signal)
   } catch (error) {
     // Wait for in-flight writes before reporting that the run ended.
     await deps.intake.abandon()
@@ -81,6 +91,7 @@ async function importSource(
     wasDeletedBeforeMerge,
     isRepair,
     onlyDamaged,
+    upload,
     intake,
     records,
     store,
@@ -111,7 +122,7 @@ async function importSource(
   const known =
     records && !onlyDamaged ? knownSessions({ records, intake, contextFor, isWatched, now, signal }, files) : undefined
   const source = await decodeSource({ name: saved.name, files: (await known?.skip(tally)) ?? files }, signal)
-  const routes = await routeFiles(source, signal, answer)
+  const routes = await (upload ? routeUpload : routeFiles)(source, signal, answer)
   onFormat(routes.formats.map(({ name }) => name).join(', '))
   const { bytes, warnings } = await validateSource(source, signal, (done, total) => {
     Object.assign(progress, { bytes: done, totalBytes: total })

@@ -19,6 +19,19 @@ export const closedDownloads = defineCollection({
   repeated: false,
 })
 
+/**
+ * By token id. All that a token uploads is one import, which is closed to assistants in the same way as a download. So a computer
+ * with release 0.9.0 keeps it closed too.
+ */
+export const uploaders = defineCollection({
+  name: 'projects.uploader',
+  source: 'none',
+  subject: 'library',
+  schema: z.object({ name: z.string(), import: z.string() }),
+  merge: lastWriter,
+  repeated: false,
+})
+
 const selectItems = (imports: string): string => `SELECT i.import, i.conversation FROM import_item i
   JOIN conversation c ON c.account = i.account AND c.id = i.conversation AND c.state = ${states.shown}
   WHERE i.account = ? AND i.import IN (${imports}) AND i.conversation NOT IN (

@@ -31,6 +31,8 @@ export interface GroupInput {
   /** The conversations of coding agents. */
   sessions: ReadonlyMap<number, Source>
   downloads: readonly Download[]
+  /** See `uploaders`. */
+  uploaders?: ReadonlyMap<string, { name: string; import: string }>
   settings: ReadonlyMap<string, Settings>
   choices: ReadonlyMap<number, Choice>
   links: ReadonlyMap<number, Links>

@@ -253,9 +253,12 @@ export function group(input: GroupInput): Groups {
   const { reasons, questions } = followWork(placed, places, hidden, idOf)
   for (const local of reasons.keys()) hidden.add(local)
   const closed = new Set(hidden)
+  const ofTokens = new Set(input.uploaders?.values().map((uploader) => uploader.import))
   for (const { id, name, members: all } of input.downloads) {
     const members = all.filter((local) => !hidden.has(local) && choices.get(local)?.private === undefined)
-    if (members.length > 0) questions.push({ id, reason: 'download', place: name, project: undefined, members })
+    // A token has a switch instead of a question, because the user may want it to stay closed.
+    if (members.length > 0 && !ofTokens.has(id))
+      questions.push({ id, reason: 'download', place: name, project: undefined, members })
     for (const local of members) closed.add(local)
   }
   return {
@@ -268,6 +271,8 @@ export function group(input: GroupInput): Groups {
     find,
     of(local): Membership {
       const { group, earlier = [] } = homeOf.get(local) ?? {}
+      const token = input.links.get(local)?.upload?.token
+      const uploader = token && input.uploaders?.get(token)
       const aliases = group ? [...earlier, ...(merged.get(group.id) ?? []).filter((id) => id !== group.id)] : []
       return {
         projectId: group?.id ?? null,
@@ -275,6 +280,7 @@ export function group(input: GroupInput): Groups {
         ...(aliases.length > 0 && { projectAliases: aliases }),
         private: hidden.has(local),
         ...(closed.has(local) && !hidden.has(local) && { awaitsAnswer: true }),
+        ...(uploader && { uploadedBy: { id: token, name: uploader.name } }),
         ...(reasons.has(local) && { privateBy: reasons.get(local) }),
       }
     },

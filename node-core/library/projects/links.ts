@@ -2,6 +2,7 @@
 import type { Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import type { Origins } from '../../contract/library/origins.ts'
+import { uploadOf } from '../../contract/library/uploads.ts'
 import { conversationIdFor } from '../conversations/index.ts'
 import { normalFolder } from './folders.ts'
 
@@ -26,14 +27,25 @@ export interface Links {
   saved: string[]
   /** It is a snippet that counts as a coding session. */
   withSessions: boolean
+  /** Set if a token uploaded it. Its folders and its remote are then only claims, which can make it private and nothing else. */
+  upload?: { token: string; remote: string | undefined }
 }
 
 const isId = (id: string): boolean => entityPattern.test(id)
 
-export function linksOf(account: Did, conversation: ConversationId, source: Source, origins: Partial<Origins>): Links {
+export function linksOf(
+  account: Did,
+  conversation: ConversationId,
+  source: Source,
+  origins: Partial<Origins>,
+  storedKey = '',
+): Links {
   const { folders = [], hasMoreFolders = false, originals = [], saved = [], withSessions = false } = origins
   const continues = originals.flatMap((one) => ('conversation' in one ? one.conversation : [])).filter(isId)
   const sessions = originals.filter((one) => 'source' in one)
+  const upload = uploadOf(storedKey)
+  // An upload is a copy of the same conversation if that also came another way.
+  if (upload) sessions.push({ source, key: upload.key })
   const forked = sessions.flatMap(({ source, key }) => (key ? toBase32(conversationIdFor(account, source, key)) : []))
   return {
     conversation,
@@ -48,5 +60,6 @@ export function linksOf(account: Did, conversation: ConversationId, source: Sour
     copiedFrom: sessions.find(({ key }) => !key)?.source,
     saved: saved.filter(isId),
     withSessions,
+    ...(upload && { upload: { token: upload.token, remote: origins.remote } }),
   }
 }

@@ -27,7 +27,7 @@ function hashesOf(folder: string): string[] {
 function byHashAndName({ origins, links, repositories }: GroupInput, homes: Homes): Map<string, string[]> {
   const known = new Set([
     ...origins.values().flatMap(({ folder }) => (folder ? [folder] : [])),
-    ...links.values().flatMap(({ folders }) => folders),
+    ...links.values().flatMap(({ folders, upload }) => (upload ? [] : folders)),
     ...repositories.keys().filter(normalFolder),
   ])
   const found = new Map<string, string[]>()

@@ -73,7 +73,8 @@ export function followWork(
       matchOf(one, repositories.get(visitKey(link?.conversation ?? '', one)) ?? (one.startsWith(`${folder}/`) ? own : undefined)),
     )
     const left = choices.get(local)?.project ? first?.project : undefined
-    return [first, ...others].flatMap((match) => (match && match.project !== left ? match : []))
+    const byRemote = link?.upload?.remote ? matchOf('', { remote: link.upload.remote }) : undefined
+    return [first, ...others, byRemote].flatMap((match) => (match && match.project !== left ? match : []))
   }
 
   for (const local of hidden) hideCopies(local, 'original')

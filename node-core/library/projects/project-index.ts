@@ -12,7 +12,7 @@ import { mapInSteps } from '../../util/in-steps.ts'
 import { createLocks } from '../../util/lock.ts'
 import { type AccountRef, headOf, type Library, states as rowStates, rowsAt, sourceOf, statesOf } from '../conversations/index.ts'
 import { copyOriginals } from './copies.ts'
-import { closedDownloads, readDownloads } from './downloads.ts'
+import { closedDownloads, readDownloads, uploaders } from './downloads.ts'
 import { normalFolder, spellingKey, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group } from './group.ts'
@@ -95,7 +95,7 @@ const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<Read
 /** One lookup for all, because each read by a token checks them three times. */
 const projectRecords = (records: Records) =>
   records.cached(
-    [foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads, copyOriginals],
+    [foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads, copyOriginals, uploaders],
     'together',
     () =>
       Promise.all([
@@ -105,6 +105,7 @@ const projectRecords = (records: Records) =>
         entriesOf(records, foundFolders),
         entriesOf(records, closedDownloads),
         entriesOf(records, copyOriginals),
+        entriesOf(records, uploaders),
       ]),
   )
 
@@ -140,7 +141,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
         if (registers.origins) {
           const [before, now] = [
             new Set(links.get(local)?.folders),
-            linksOf(account.did, conversation, source, registers.origins[0]),
+            linksOf(account.did, conversation, source, registers.origins[0], head.key),
           ]
           links.set(local, now)
           const [isNew, isSnippet] = [(changed.get(local) ?? 0) > opened.changed, source === 'vivim' && !registers.extra]
@@ -207,7 +208,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [[saved, settings, answers, folders, downloads, copied], choices] = read
+    const [[saved, settings, answers, folders, downloads, copied, tokens], choices] = read
     await readSessions(
       account.id,
       state,
@@ -233,6 +234,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       sessions: new Map(state.sessions),
       folders: foldersWith(account, state, folders, unreadable),
       downloads: await readDownloads(reader, account.id, downloads),
+      uploaders: tokens,
       repositories: known,
       settings,
       answers,

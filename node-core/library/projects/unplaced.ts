@@ -24,8 +24,16 @@ export function unplacedSessions(input: GroupInput, places: Places): Unplaced[] 
   return [...new Set([...sessions.keys(), ...origins.keys(), ...links.keys()])].flatMap((local): Unplaced[] => {
     if (places.privateIds.every((id) => choices.get(local)?.outside?.includes(id))) return []
     const { folder, conversation = '' } = origins.get(local) ?? {}
-    const { folders: others = [], hashes = [], names = [], isUnknown, source = sessions.get(local) } = links.get(local) ?? {}
-    const statesNothing = sessions.has(local) && !folder && hashes.length + names.length === 0
+    const {
+      folders: others = [],
+      hashes = [],
+      names = [],
+      isUnknown,
+      upload,
+      source = sessions.get(local),
+    } = links.get(local) ?? {}
+    // An upload lists the folder that it started in among the others, or else says that it is unknown.
+    const statesNothing = sessions.has(local) && !upload && !folder && hashes.length + names.length === 0
     if (isUnknown || statesNothing || names.some(isAmbiguous)) return [{ local, reason: 'unplaced', source }]
     const hasOwnEntry = (one: string): boolean => repositories.has(conversation) && `${one}/`.startsWith(`${folder}/`)
     const place = [folder ?? '', ...others].find((one) => isUnreadable(one) && !hasOwnEntry(one))

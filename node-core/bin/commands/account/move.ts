@@ -1,8 +1,6 @@
 /** `vivim account move-to`, `move-here` and `backup`: takes one account to another node or to a file. */
 import { resolve } from 'node:path'
-import { authorityAt } from '../../../adapters/peer-http/authority.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import type { PeerAuthority } from '../../../ports/peer-transport.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, pluralize } from '../../cli/format.ts'
@@ -10,7 +8,7 @@ import { refuseExisting } from '../../cli/new-file.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { validators } from '../../cli/values/validators.ts'
 import { runningNode } from '../../client/connect.ts'
-import { parseHostAddress, signInToHost } from '../../client/hosted.ts'
+import { confirmedAuthority, parseHostAddress, signInToHost } from '../../client/hosted.ts'
 import { type Move, moveAccount } from '../../client/move.ts'
 import { toFile } from '../library/export.ts'
 
@@ -20,19 +18,6 @@ interface MoveOptions {
   phraseFile: string | undefined
   deleteFromHost?: boolean
   authority?: string | undefined
-}
-
-/** The phrase goes to the host, so a certificate authority that the system does not trust needs its fingerprint. */
-async function confirmedAuthority(
-  origin: string,
-  agreed: string | undefined,
-  signal: AbortSignal,
-): Promise<PeerAuthority | undefined> {
-  if (agreed === undefined) return undefined
-  const shown = await authorityAt(origin, signal)
-  if (shown && shown.fingerprint !== agreed.toUpperCase())
-    throw new VivimError('certificate-unknown', 'The host’s certificate has another fingerprint. Nothing was sent.')
-  return shown
 }
 
 async function move(

@@ -11,7 +11,7 @@ import type { Validator } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const scope: Validator = {
-  what: 'read, write, share, messages or add',
+  what: 'read, write, share, messages, add or upload',
   accepts: (text) => text.split(',').every((one) => allTokenScopes.some((known) => known === one)),
 }
 
@@ -39,7 +39,7 @@ const create = command({
       multiple: true,
       value: 'SCOPE',
       takes: scope,
-      summary: 'read (default), write, share, messages, or add alone',
+      summary: 'read (default), write, share, messages; or upload or add alone',
     },
     expires: {
       type: 'string',
@@ -49,10 +49,15 @@ const create = command({
     },
     ...accessOptions,
   },
-  examples: [['token create scripts --scope write --expires 90d', 'can read and write for 90 days']],
+  examples: [
+    ['token create scripts --scope write --expires 90d', 'can read and write for 90 days'],
+    ['token create server --scope upload', 'can only send conversations, as “vivim import --to” does'],
+  ],
   async run({ values, words: [name = ''], context: { terminal, signal, connect } }) {
     const asked = values.scope.flatMap((text) => text.split(','))
-    const scopes = allTokenScopes.filter((one) => asked.includes(one) || (one === 'read' && !asked.includes('add')))
+    const scopes = allTokenScopes.filter(
+      (one) => asked.includes(one) || (one === 'read' && !asked.includes('add') && !asked.includes('upload')),
+    )
     const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
     await using node = await connect()
     const created = await node.call(
@@ -69,6 +74,8 @@ const create = command({
       },
       signal,
     )
+    for (const tag of created.unknownTags ?? [])
+      terminal.say(`Warning: no conversation has the tag “${oneLine(tag)}”, so it opens nothing to this token yet.`)
     if (terminal.json) terminal.printJson(created)
     else terminal.print(created.token)
     return 0

@@ -17,7 +17,7 @@ export const importCommand = command({
   name: 'import',
   summary: 'imports an export of any AI service, or a share link; the format is detected',
   words: 'FILE…',
-  least: 1,
+  least: 0,
   most: 1000,
   options: {
     'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file name, when reading standard input' },
@@ -33,6 +33,25 @@ export const importCommand = command({
     'restore-deleted': { type: 'boolean', summary: 'brings back the conversations that you have deleted, with their notes' },
     'keep-deleted': { type: 'boolean', summary: 'leaves them out, which is the default' },
     'yes': { type: 'boolean', summary: 'does not ask whether to make it private' },
+    'to': {
+      type: 'string',
+      value: 'URL',
+      takes: { what: 'an address, like https://vivim.example.org', accepts: (text: string) => URL.canParse(text) },
+      summary: 'sends it to the node at this address; needs no store or passphrase here',
+    },
+    'token-file': {
+      type: 'string',
+      value: 'FILE',
+      takes: validators.file,
+      summary: 'with --to: holds a token with the upload scope',
+    },
+    'authority': {
+      type: 'string',
+      value: 'SHA256',
+      takes: validators.fingerprint,
+      summary: 'with --to: the fingerprint of that node’s own certificate authority',
+    },
+    'hook': { type: 'boolean', summary: 'with --to: sends the session that an agent’s hook names on standard input' },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -44,12 +63,23 @@ export const importCommand = command({
     ['import notes.md --document', 'a text without speakers'],
     ['import --json export.zip', 'the report as JSON'],
     ['import - --name conversations.json < conversations.json', 'from a pipe'],
+    ['import --to https://vivim.example.org --token-file token session.jsonl', 'to another node'],
   ],
   more:
     'Reimporting adds only new content. Ctrl-C cancels; “vivim imports resume ID” resumes.\n' +
     'Exit code 3: done, but some files or conversations could not be read; the report names them.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
+    const { to: address, 'token-file': tokenFile, authority, hook } = values
+    if (hook === words.length > 0)
+      throw new VivimError('bad-request', hook ? '--hook takes no files.' : 'Give a file, a folder, a link or “-”.')
+    if (address === undefined ? (tokenFile ?? authority) !== undefined || hook : tokenFile === undefined)
+      throw new VivimError('bad-request', 'To send to another node, give both --to and --token-file.')
+    if (address !== undefined && (values.private || values['restore-deleted']))
+      throw new VivimError(
+        'bad-request',
+        'With --to, only the node’s owner can make a conversation private or bring a deleted one back.',
+      )
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
@@ -59,6 +89,11 @@ export const importCommand = command({
     const isLink = words.length === 1 && isAddress(words[0] ?? '')
     const paths = words.map((path) => resolve(path))
     if (!piped && !isLink) await Promise.all(paths.map(assertExists))
+    if (address !== undefined && tokenFile !== undefined) {
+      const what = hook ? 'hook' : piped ? 'input' : isLink ? { link: words[0] ?? '' } : { paths }
+      const { sendToNode } = await import('../../cli/imports/send.ts')
+      return await sendToNode(context, { address, tokenFile, authority, what, name: values.name, answer })
+    }
     const input = isLink
       ? { pasted: true, bytes: Readable.from([Buffer.from(words[0] ?? '')]) }
       : piped

@@ -53,7 +53,11 @@ export const conversationSummary = z
       .enum(['folder', 'original', 'question'])
       .optional()
       .describe('It worked in a private folder, copies a private conversation, or waits for `projects.answer`.'),
-    awaitsAnswer: z.boolean().optional().describe('True for a download that is closed to assistants until `projects.answer`.'),
+    awaitsAnswer: z
+      .boolean()
+      .optional()
+      .describe('True while it is closed to assistants until `projects.answer` or `uploads.allow`.'),
+    uploadedBy: z.object({ id: z.string(), name: z.string() }).optional().describe('The token that brought it.'),
     tags: z.array(z.string()),
     messages: count.describe('Messages of all branches.'),
     branches: count.describe('Messages off the active path.'),
@@ -87,7 +91,9 @@ const conversation = conversationSummary
         lastRead: z
           .object({ time, client: z.string() })
           .nullable()
-          .describe('When an MCP tool last gave more than its title, among this node’s latest 5,000 calls.'),
+          .describe(
+            'When an MCP tool or a token last got more than its title, among the latest 5,000 entries of `assistant.activity`.',
+          ),
       })
       .optional()
       .describe('Only in the owner’s answer of `conversations.get`.'),

@@ -4,7 +4,7 @@ import type { conversationSummary } from '../../../contract/api/library/conversa
 
 export type Membership = Pick<
   z.output<typeof conversationSummary>,
-  'projectId' | 'projectName' | 'projectAliases' | 'private' | 'privateBy' | 'awaitsAnswer'
+  'projectId' | 'projectName' | 'projectAliases' | 'private' | 'privateBy' | 'awaitsAnswer' | 'uploadedBy'
 >
 
 /** Conversations are given by their local ids. */

@@ -1,5 +1,6 @@
 /** Finds stored threads by message id, for formats that infer threads. */
 import { type Source, sources } from '../../../contract/content.ts'
+import { uploadOf } from '../../../contract/library/uploads.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
@@ -33,7 +34,7 @@ const selectThreads = `SELECT ${rowColumns} FROM conversation WHERE account = ? 
  */
 export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
   const indexes = new Map<Source, Promise<ReadonlyMap<string, number[]>>>()
-  return async (source, messages) => {
+  return async (source, messages, uploader) => {
     const index = indexes.get(source) ?? indexOf(parts, source)
     indexes.set(source, index)
     const known = await index
@@ -41,7 +42,7 @@ export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
     const threads: ExistingThread[] = []
     for (const local of found) {
       const thread = await loadStoredThread(parts, local)
-      if (thread) threads.push(thread)
+      if (thread && uploadOf(thread.key)?.token === uploader) threads.push(thread)
     }
     return threads
   }
@@ -70,6 +71,7 @@ export async function findPrompted(
     from,
   ])) {
     const state = await loadState(reader, account.id, keys, row)
+    if (state && uploadOf(state.key)) continue
     const folders = [state?.registers.project?.[0].id, ...(state?.registers.origins?.[0].folders ?? [])]
     const isPrompted = state?.entries.some(({ role, time = 0 }) => role !== 'assistant' && time >= from && time < until)
     if (isPrompted && folders.includes(folder)) return state?.key

@@ -1,5 +1,6 @@
 /** Resource limits for reading exports. */
 import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
+import { uploadLimits } from '../../../contract/library/uploads.ts'
 import { displayPath, importError } from './errors.ts'
 
 /** Default maximum size of an element or line, in bytes. */
@@ -27,6 +28,8 @@ export const defaultLimits: SourceLimits = {
   ratioFloor: 64 * 1024 ** 2,
   depth: 2,
 }
+
+export const limitsOfUploads: SourceLimits = { ...defaultLimits, entries: uploadLimits.files, unpacked: uploadLimits.bytes }
 
 /** Counts one source's entries and unpacked bytes against its limits, and lists the links that it skips. */
 export class Budget {

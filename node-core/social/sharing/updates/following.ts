@@ -207,6 +207,9 @@ export function createFollower(
       await requireShareable(library, call, [conversation])
       if (automatic && (share.policy.public || share.policy.link))
         throw new VivimError('conflict', 'Additions go automatically only to circles and people, never to the public or a link.')
+      // Whoever holds the token could otherwise write to the share's readers.
+      if (automatic && decoded(await library['conversations.get']({ conversation }, call)).uploadedBy)
+        throw new VivimError('conflict', 'Additions to an uploaded conversation never go automatically.')
       if ((await list(account)).filter(({ id, ended }) => !ended && id !== share.id).length >= MAX_FOLLOWED)
         throw new VivimError('conflict', `${MAX_FOLLOWED} shares are being followed. Stop one first.`)
       const onDisk = (await sessionOf(call, conversation)) !== undefined

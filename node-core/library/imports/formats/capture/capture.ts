@@ -21,7 +21,9 @@ import { candidates } from '../heads.ts'
 import { kindOf, unknownMime } from '../mime.ts'
 import { perplexity } from '../perplexity/markdown.ts'
 import { readSaved } from '../saved.ts'
+import { markdownText } from '../shared/markdown-lines.ts'
 import { plainMessages } from '../transcript/messages.ts'
+import { bookmarkIn } from './bookmark.ts'
 import { readGemini } from './gemini.ts'
 import { pageOf, readPage } from './page.ts'
 import { type Parsed, type Reader, readChatgpt, readClaude, readDeepseek, readGrok } from './sites.ts'
@@ -117,10 +119,23 @@ export const savedPage: Format = {
 const pastedFormats = [savedPage, perplexity, claudeCodeText, codexAppCopy, aider, plainMessages]
 
 async function* readPasted(ref: string, text: string, context: FormatContext): AsyncIterable<ImportItem> {
+  const bookmark = !context.answer?.me && bookmarkIn(text)
+  if (bookmark) return yield { type: 'conversation', ref, conversation: bookmark }
   const source = { name: ref, files: [memoryFile(ref, Buffer.from(text))] }
   for (const format of context.answer?.me || context.answer?.document ? [] : pastedFormats)
     if (await format.detect(source)) return yield* format.read(source, context)
   yield* readSaved(ref, text, context, true)
+}
+
+/** Reads a file as if it was pasted. It is never detected. */
+export const pastedText: Format = {
+  source: 'transcript',
+  name: 'text',
+  titleFromPrompt: true,
+  detect: async () => 0,
+  async *read({ files }, context) {
+    for (const file of files) yield* readPasted(file.path, await markdownText(file, context.signal), context)
+  },
 }
 
 /** Throws `site-changed` instead of saving a conversation without content. */
