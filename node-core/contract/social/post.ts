@@ -153,6 +153,8 @@ export const storedPost = post.extend({
   edits: unitEdits.optional(),
   /** A copy, because the passage may lie beyond the excerpt. No signature covers it, so it is taken only from the author. */
   highlight: highlight.optional().catch(undefined),
+  /** When the quoted post expires. Readers hide the quote from then on, even if both authors are offline. */
+  quoteExpires: time.optional(),
   /** The hashes of the author's `ProjectLink`. Only the members of its circle get them. */
   projects: projectLink.shape.hashes.max(MAX_POST_PROJECTS).optional(),
   /** For a Fediverse post: the interactions that count only once its author's server has approved them. */
@@ -164,6 +166,10 @@ export const storedPost = post.extend({
   group: actorId.optional(),
 })
 export type StoredPost = z.output<typeof storedPost>
+
+/** Leaves out the quote if its post has expired. */
+export const withoutEndedQuote = (content: PostContent, quoteExpires: number | undefined, now: number): PostContent =>
+  (quoteExpires ?? Infinity) <= now ? { ...content, quote: undefined } : content
 
 /** A post's title, comment and units as one text. */
 export const textOf = ({ title, comment, units }: PostContent): string =>

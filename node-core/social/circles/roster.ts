@@ -54,6 +54,7 @@ export async function rosterOf(
     phones: await phoneMembersOf(records, circle.id),
     awaitedSince: awaitedSinceOf(circle, account, grants, now),
     removing,
+    former: byId(circle.members.filter(({ state }) => state === 'removed')),
     unconfirmed: new Set([...invited, ...removing]),
     isConfirmed: can(findMember(circle, account), 'view'),
     grants,

@@ -36,6 +36,8 @@ export interface Roster {
   awaitedSince: number
   /** People whose removal waits for the owner. They are in neither `members` nor `invited`. */
   removing: ReadonlySet<string>
+  /** Removed people, each with the first epoch that they were not in. */
+  former: ReadonlyMap<string, { since: number }>
   /** People whose joining or removal the owner has yet to confirm. Their posts are parked. */
   unconfirmed: ReadonlySet<string>
   /** False from accepting until the owner's answer. The others do not count the account as a member yet. */

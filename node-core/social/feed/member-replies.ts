@@ -36,15 +36,21 @@ export function createMemberReplies(deps: FeedDeps, posts: Posts, threads: Threa
       await threads.add(account, post, reply)
     }),
   )
-  delivery.on(memberDeleteMessage, ({ account, from, body }) =>
-    fromMember(account, body.post.id, from, (post) =>
-      threads.remove(account, post, { id: postIdOf(from, body.key), author: from }, from),
-    ),
-  )
+  delivery.on(memberDeleteMessage, async ({ account, from, body }) => {
+    const reply = { id: postIdOf(from, body.key), author: from }
+    const remove = (post: StoredPost): Promise<void> => threads.remove(account, post, reply, from)
+    if (!(await deps.responses.get(account, reply.id))) return await fromMember(account, body.post.id, from, remove)
+    // A writer can delete a stored reply even if one of the two has left the circle.
+    await withPost(account, body.post.id, async () => {
+      const entry = await posts.find(account, body.post.id)
+      if (entry) await remove(entry.post)
+    })
+  })
 
   /** Returns a function that queues an own reply, or its deletion, for the other members. */
   return async (account: Did, post: StoredPost | undefined, { body, proof }: StoredReply, change: 'add' | 'remove') => {
     const to = post ? [...(await sharing.fellowReaders(account, post)).keys()] : []
+    if (post && change === 'remove') to.push(...(await sharing.formerReaders(account, post)))
     return (batch: RecordBatch): void => {
       if (to.length === 0 || !proof) return
       if (change === 'add')

@@ -77,7 +77,13 @@ export function createPosts(deps: FeedDeps) {
       if (verdict !== 'store') {
         if (before) await erase(account, before.post)
         if (verdict === 'hold' && post.revision >= ((await waiting.get(account, post.author, post.id))?.revision ?? 0))
-          await waiting.hold(account, { from: post.author, key: post.id, text: summaryOf(post), value: post })
+          await waiting.hold(account, {
+            from: post.author,
+            key: post.id,
+            text: summaryOf(post),
+            value: post,
+            expires: post.expires,
+          })
         return false
       }
       if (before) await correctCopies(deps, account, post.id, { before: before.post, after: post })

@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { asOwner } from '../../contract/owner-scope.ts'
 import type { Person } from '../../contract/social/person.ts'
-import { type PostContent, type ProjectLink, type StoredPost, textOf } from '../../contract/social/post.ts'
+import { type PostContent, type ProjectLink, type StoredPost, textOf, withoutEndedQuote } from '../../contract/social/post.ts'
 import { foldTag } from '../../contract/social/post-text.ts'
 import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
@@ -61,10 +61,12 @@ function unreadOf({ post: { extent }, read }: TimelineEntry): FeedItem['unread']
 /** A quote is only the quoter's claim. If the quoted post is stored here and lacks the passage, its start is shown instead. */
 function quoteOf(
   account: Did,
-  { author, content: { quote } }: StoredPost,
+  { author, content, quoteExpires }: StoredPost,
   quoted: StoredPost | undefined,
   relationOf: RelationOf,
+  now: number,
 ): { quote?: PostContent['quote']; verified?: boolean } {
+  const { quote } = withoutEndedQuote(content, quoteExpires, now)
   if (!quote || relationOf(quote.author).blocked) return {}
   if (quoted && (quoted.author !== quote.author || (quoted.author !== author && !quoted.permissions.quote))) return {}
   if (author === account || author === quote.author) return { quote, verified: true }
@@ -94,7 +96,13 @@ export function createViews(deps: FeedDeps) {
       entry,
       last: stats[n]?.latest.find(({ author }) => !relationOf(author).hidden),
       resharer: resharerOf(entry, relationOf),
-      ...quoteOf(account, entry.post, quoted[quotedIds.indexOf(entry.post.content.quote?.id ?? '')]?.post, relationOf),
+      ...quoteOf(
+        account,
+        entry.post,
+        quoted[quotedIds.indexOf(entry.post.content.quote?.id ?? '')]?.post,
+        relationOf,
+        clock.now(),
+      ),
     }))
     // Looking a person up may contact their node, so it is done only for those who are shown.
     const named = shown.flatMap(({ entry, resharer, quote, last }) =>
@@ -117,6 +125,7 @@ export function createViews(deps: FeedDeps) {
         needsApproval: _asks,
         group: _group,
         projects: _projects,
+        quoteExpires: _quoteExpires,
         ...post
       } = entry.post
       const { saved, latest: _latest, repliers: byWriter, ...counts } = stats[n] ?? missing()

@@ -1,4 +1,5 @@
 /** The methods that react to, edit and delete a message. */
+
 import type { chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -7,6 +8,7 @@ import type { ScopedCall } from '../../library/conversations/index.ts'
 import { applyChange, withoutContent } from './changes.ts'
 import { isFor, isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
+import { formerHolders } from './former-members.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
 import type { Turn, WithChatLock } from './turn.ts'
@@ -62,7 +64,8 @@ export function changeHandlers(
       files: [],
       change,
     }
-    const to = change.kind === 'delete' ? othersIn(chat, account).filter((who) => isFor(chat, fresh, who)) : []
+    const members = othersIn(chat, account).filter((who) => isFor(chat, fresh, who))
+    const to = change.kind === 'delete' ? [...members, ...(await formerHolders(deps, account, chat, target))] : []
     turn.send(deleteMessage, { chat: chat.id, message: target.id }, to, (queued) => {
       fresh.withdrawal = queued
     })
@@ -70,19 +73,22 @@ export function changeHandlers(
   }
 
   delivery.on(deleteMessage, async ({ account, from, time, body }) => {
+    // A former member gets no second copy of the deletion, so this one must also cover a message that it overtook.
+    await history.noteDeletion(account, from, body.message)
     const known = await history.chat(account, body.chat)
-    if (!known || (await history.message(account, known, body.message))?.from !== from) return
-    await withChatLock(account, body.chat, async (turn) => {
+    if (!known) return
+    const isDeleted = await withChatLock(account, body.chat, async (turn) => {
       const target = await history.message(account, turn.chat, body.message)
-      if (!target) return
+      if (target?.from !== from) return false
       const change: StoredMessage = { ...withoutContent(target), time, change: { kind: 'delete', target: target.id } }
       const deleted = applyChange(target, change)
-      if (deleted === target) return
+      if (deleted === target) return true
       // A message request stores no separate changes, only the changed messages.
       if (turn.chat.state === 'request') turn.messages.push(change)
       else turn.writes.push((batch) => history.replace(batch, deleted))
+      return true
     })
-    await notifications.retractAll(account, body.chat)
+    if (isDeleted) await notifications.retractAll(account, body.chat)
   })
 
   async function viewOf(call: ScopedCall, chat: string, id: string) {

@@ -58,6 +58,8 @@ const messageSchema = content.omit({ body: true }).extend({
   hidden: z.literal(true).optional(),
   /** For an own deletion: the id in the outbox of its `chats.delete`. */
   withdrawal: z.string().optional(),
+  /** The former members for whom an own message was cancelled. A copy may have been in their mailbox already. */
+  cancelledFor: z.array(z.string()).optional(),
   /** The ids of an own message's latest encryptions in the outbox. */
   queued: z.array(z.string()).optional(),
 })

@@ -1,8 +1,8 @@
 /** Stores chats and their messages: in the log once accepted, and in the cache while they are a stranger's request. */
 
-import { createSharedCache } from '../../base/cache/index.ts'
+import { createCache, createSharedCache } from '../../base/cache/index.ts'
 import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { applyChange } from './changes.ts'
@@ -59,6 +59,14 @@ export function createHistory(deps: MessagesDeps) {
     time: ({ time }) => time,
     groups: ({ from, messages }) => [from, ...(messages.length > 0 ? ['visible'] : [])],
     limits: () => ({ items: 2 * requestLimits.chats, bytes: Infinity }),
+  })
+
+  const deletions = createCache<true>(deps.context, {
+    name: 'chats.deletion',
+    source: 'none',
+    subject: 'none',
+    time: () => clock.now(),
+    limits: () => ({ items: 5000, bytes: Infinity }),
   })
 
   /** Up to about `limit` of a group's newest messages whose order is above `after`. */
@@ -194,6 +202,10 @@ export function createHistory(deps: MessagesDeps) {
     requests: async (account: Did): Promise<Request[]> => (await held.list(account, { limit: 2 * requestLimits.chats })).items,
     requestCount: (account: Did): Promise<number> => held.count(account, { group: 'visible' }),
     dropRequest: held.delete,
+    noteDeletion: (account: Did, from: string, id: string): Promise<void> =>
+      deletions.put(account, `${from} ${id}`, true).catch(ignoreErrors('storage-full', 'quota-exceeded')),
+    isDeleted: async (account: Did, { from, id }: StoredMessage): Promise<boolean> =>
+      !(await deletions.isEmpty(account)) && (await deletions.get(account, `${from} ${id}`)) === true,
 
     /** Stores a request, and returns the messages that fitted and the changes. Error: `forbidden` if there are too many requests. */
     async hold(account: Did, chat: StoredChat, added: readonly StoredMessage[]): Promise<StoredMessage[]> {

@@ -6,7 +6,7 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { type Incoming, Parked } from '../../network/delivery/index.ts'
-import { applyChange, fromContent } from './changes.ts'
+import { applyChange, fromContent, withoutContent } from './changes.ts'
 import { departureOf, isLive, memberOf, orderOf, type StoredChat, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { FUTURE_MS, fitsRequest, type History } from './history.ts'
@@ -104,7 +104,7 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, pa
       if (!fits) return askAgain(turn, received, true)
     }
     await noteGap(turn, message)
-    turn.messages.push(message)
+    turn.messages.push(!message.change && (await history.isDeleted(account, message)) ? withoutContent(message) : message)
   }
 
   return {

@@ -102,7 +102,13 @@ export function createRepair(
   async function mayResend({ account, chat }: Turn, message: StoredMessage, who: Did): Promise<boolean> {
     if (message.from !== account || message.event || !isFor(chat, message, who)) return false
     if (message.change?.kind === 'delete') return true
-    const known = (await delivery.recipients(account, message.queued ?? [])).states.get(who)
+    const { states } = await delivery.recipients(account, message.queued ?? [])
+    const known = states.get(who)
+    // It was written after the account was removed, and is shown as not delivered. Being added again does not change that.
+    const results = [...states.values()]
+    const wasRefused =
+      results.some(({ error }) => error === 'not-a-member') && !results.some(({ state }) => state === 'delivered')
+    if (wasRefused && orderOf(message) <= (memberOf(chat, account)?.since ?? 0)) return false
     // It was written while they had blocked this account.
     if (known?.error === 'forbidden') return false
     const isConfirmed = known ? known.state === 'delivered' : !message.number

@@ -22,6 +22,7 @@ import {
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { areExposed, areOutdated, copiedTo, retire, withoutExpired } from './former-keys.ts'
+import { cancelFor } from './former-members.ts'
 import type { History } from './history.ts'
 import type { Authority } from './mls.ts'
 import { emptySession, type Session, type Sessions } from './sessions.ts'
@@ -163,9 +164,12 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
     return turn
   }
 
-  /** A new member also gets what the account wrote after their addition, but before it heard of them. */
-  async function includeNewMembers(turn: Turn, before: StoredChat): Promise<void> {
+  /** A former member gets nothing more. A new member also gets what the account wrote after their addition, but before it heard of them. */
+  async function followMembers(turn: Turn, before: StoredChat): Promise<void> {
     const { account, chat } = turn
+    for (const { id, added, since } of before.members)
+      if (id !== account && memberOf(chat, id)?.added !== added)
+        await cancelFor(deps, turn, id, await history.since(account, chat, since, RESEND_SCAN))
     for (const { id, added, since } of chat.members) {
       if (id === account || memberOf(before, id)?.added === added || (await deps.people.isBlocked(account, id))) continue
       const later = await history.since(account, chat, since, RESEND_SCAN)
@@ -188,7 +192,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
   }
 
   async function finish(turn: Turn, before: Pick<Turn, 'chat' | 'holder'> & Pick<Session, 'group'>, device: Did): Promise<void> {
-    if (turn.chat.members !== before.chat.members && turn.chat.state === 'active') await includeNewMembers(turn, before.chat)
+    if (turn.chat.members !== before.chat.members && turn.chat.state === 'active') await followMembers(turn, before.chat)
     const computers = turn.home && (turn.session.group || turn.session.asked) ? await delivery.otherComputers(turn.account) : []
     if (areOutdated(turn.session.copied, computers, clock.now())) {
       turn.session.copied = copiedTo(computers, clock.now())

@@ -112,7 +112,11 @@ export function createViews(
         : unsent[at]
           ? waiting
           : (states.get(who) ?? (message.number ? waiting : DELIVERED))
-    return new Map(to.map((who, at) => [who, stateOf(who, at)]))
+    // Former members get only the withdrawal.
+    return new Map([
+      ...[...(withdrawn ?? [])].map(([who, state]) => [who as Did, state] as const),
+      ...to.map((who, at) => [who, stateOf(who, at)] as const),
+    ])
   }
 
   async function pendingChangeOf(account: Did, chat: StoredChat | undefined, { lastChange }: StoredMessage) {

@@ -23,6 +23,8 @@ interface Held {
   text: string
   time: number
   value: unknown
+  /** When the content that it holds expires. */
+  expires?: number | undefined
 }
 export type Requests = ReturnType<typeof createRequests>
 
@@ -46,6 +48,8 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
     (await held.count(account, { group: from })) >= requestLimits.perSender ||
     (await held.count(account, { group: hostOf(from) ?? from })) >= requestLimits.perHost
 
+  const isCurrent = ({ expires = Infinity }: Held): boolean => expires > clock.now()
+
   async function remove(account: Did, id: string): Promise<void> {
     if (!(await held.get(account, id))) return
     await held.delete(account, id)
@@ -56,12 +60,12 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
     kinds.set(kind.name, kind)
     const idOf = (from: string, key: string): string => hash('sha256', JSON.stringify([kind.name, from, key])).slice(0, 20)
     return {
-      hold: (account, { from, key, text, value }) =>
+      hold: (account, { from, key, text, value, expires }) =>
         exclusive(account, async () => {
           const id = idOf(from, key)
           if (!(await held.get(account, id)) && (await isFull(account, from)))
             throw new VivimError('too-many-requests', 'The recipient has too many open requests.')
-          await held.put(account, id, { id, kind: kind.name, from, text: text.slice(0, 200), time: clock.now(), value })
+          await held.put(account, id, { id, kind: kind.name, from, text: text.slice(0, 200), time: clock.now(), value, expires })
           await notifications.notify(account, { kind: kind.name === 'follow' ? 'follow-request' : 'request', from, subject: id })
         }),
       async get(account, from, key) {
@@ -85,12 +89,20 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
   const handlers = {
     async 'requests.list'(page, { account }) {
       const { items, next } = await held.list(account, page)
-      const views = items.map(async ({ value: _, from, ...rest }) => ({ ...rest, from: await directory.person(account, from) }))
+      const views = items
+        .filter(isCurrent)
+        .map(async ({ value: _, expires: _expires, from, ...rest }) => ({ ...rest, from: await directory.person(account, from) }))
       return { items: await Promise.all(views), next }
     },
     'requests.accept': ({ id }, { account }) => settle(account, id, 'accept'),
     'requests.decline': ({ id }, { account }) => settle(account, id, 'decline'),
   } satisfies Partial<Handlers<typeof people>>
 
-  return { define, dropFrom: held.deleteGroup, trim: held.trim, handlers }
+  async function trim(account: Did): Promise<void> {
+    for (const request of (await held.list(account, { limit: requestLimits.total })).items)
+      if (!isCurrent(request)) await remove(account, request.id)
+    await held.trim(account)
+  }
+
+  return { define, dropFrom: held.deleteGroup, trim, handlers }
 }

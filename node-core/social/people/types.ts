@@ -36,7 +36,7 @@ export type KnownProfile = RemoteProfile & { host?: string | undefined }
 /** One kind of content in the request queue. */
 export interface RequestQueue<T> {
   /** Holds `value` for approval and notifies the user. The same sender and key replace it. Error: `too-many-requests`. */
-  hold(account: Did, request: { from: string; key: string; text: string; value: T }): Promise<void>
+  hold(account: Did, request: { from: string; key: string; text: string; value: T; expires?: number | undefined }): Promise<void>
   get(account: Did, from: string, key: string): Promise<T | undefined>
   withdraw(account: Did, from: string, key: string): Promise<void>
 }

@@ -201,6 +201,7 @@ export function postOf(
           ...(snapshot.extent?.units && { extent: snapshot.extent }),
           ...(highlight && (truncated || highlight.chosen) && { highlight }),
           ...(edits && { edits }),
+          ...(content.quote && share.quoteExpires !== undefined && { quoteExpires: share.quoteExpires }),
         }
       : { limited: true, content: { units: [], attachments: [], ...(content.warning && { warning: content.warning }) } }),
   }

@@ -63,6 +63,7 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
         answer,
         time: deps.context.clock.now(),
       })
+      if (known?.terms === body.terms) return
       const notice = { kind: 'consent-request', from, subject: id } as const
       await notifications.retract(account, notice)
       await notifications.notify(account, { ...notice, text: clip(body.content.warning ?? textOf(body.content), 140) })

@@ -23,7 +23,7 @@ import { postIdOf } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, smallPackage, storePackage } from './packages.ts'
 import { changesContent, fingerprintOf, prepare, prepareEdit, wholeOf } from './prepare.ts'
 import { markDue, publishNew } from './publisher.ts'
-import { removeWiderQuotes } from './quotes.ts'
+import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
 import { requireSavedAudiences } from './saved-copies.ts'
 import { asRevoked, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
@@ -202,6 +202,7 @@ export async function saveShare(
     policy,
     epochs,
     snapshot,
+    quoteExpires: await quoteEndOf(deps, account, snapshot.content, old),
     rule,
     askedPolicy: sameTerms && isWithin(policy, old.askedPolicy) ? old.askedPolicy : policy,
     // Turning a link off and on again must not revive the old link.

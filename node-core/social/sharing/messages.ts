@@ -1,6 +1,6 @@
 /** The messages that carry posts between accounts. */
 import { z } from 'zod'
-import { blobId, count, did } from '../../contract/api/fields.ts'
+import { blobId, count, did, time } from '../../contract/api/fields.ts'
 import { consentRequest } from '../../contract/api/social/consents.ts'
 import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
 import { type PackageRef, packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
@@ -120,7 +120,8 @@ export const postTicket = defineRequest(
 
 export const consentAskBody = consentRequest
   .pick({ reason: true, rule: true, audience: true, content: true, highlight: true, truncated: true })
-  .extend({ key: postKey, terms: postId, revision: count, package: packageRef })
+  .extend({ key: postKey, terms: postId, revision: count, package: packageRef, expires: time.optional() })
+  .extend(storedPost.pick({ quoteExpires: true }).shape)
 /** Asks someone to consent to a share before it is sent. @since 0.1.0 */
 export const consentAsk = defineMessage('consent.ask', 'person', consentAskBody, { stream: byKey })
 /** Withdraws a `consent.ask`. @since 0.1.0 */

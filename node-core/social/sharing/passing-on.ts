@@ -63,6 +63,14 @@ export async function fellowReaders(
   return readers
 }
 
+/** Those who were members while someone else's post was for their whole circle, and may hold the replies to it. */
+export async function formerReaders(deps: SharingDeps, account: Did, post: StoredPost): Promise<string[]> {
+  const roster = post.author !== account && post.circle && (await deps.circles.roster(account, post.circle.id))
+  const item = roster && (await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id)))
+  if (!roster || !item) return []
+  return [...roster.removing, ...[...roster.former].flatMap(([who, { since }]) => (since > item.epoch ? who : []))]
+}
+
 export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: TakeBack): void {
   const { delivery, circles, people, reconcile, context } = deps
 

@@ -42,11 +42,14 @@ async function askStakeholders(
   const { key, rule, snapshot, askedPolicy } = share
   if (share.stakeholders.length + progress.asked.length === 0) return []
   const terms = termsOf(share)
+  const expires = share.policy.expires ?? undefined
+  // An earlier end does not change the terms, but the stakeholders' nodes must hear of it.
+  const sentTerms = expires ? `${terms} ${expires}` : terms
   const reviewers = await reviewersOf(deps, access)
   const asked: Progress['asked'] = []
   for (const earlier of progress.asked) {
     const stays = reviewers.some(({ id }) => id === earlier.id)
-    if (stays && earlier.terms === terms) asked.push(earlier)
+    if (stays && earlier.terms === sentTerms) asked.push(earlier)
     else await delivery.cancel(batch, earlier.message)
     if (!stays) delivery.send(batch, account, consentCancel, { key, revision }, [earlier.id])
   }
@@ -69,10 +72,12 @@ async function askStakeholders(
       content,
       truncated,
       package: snapshot.package,
+      expires,
+      quoteExpires: share.quoteExpires,
       ...(highlight?.chosen && { highlight }),
     }
     const answers = needsPackage(snapshot) ? piecesOf(share.id, snapshot.package) : []
-    asked.push({ id, terms, message: delivery.send(batch, account, consentAsk, body, [id], { answers }) })
+    asked.push({ id, terms: sentTerms, message: delivery.send(batch, account, consentAsk, body, [id], { answers }) })
   }
   return asked
 }
@@ -116,8 +121,8 @@ async function hold({ delivery }: SharingDeps, batch: RecordBatch, found: Access
 const isHeld = (access: Access): boolean => access.share.unapplied !== undefined && stateOf(access) !== 'expired'
 
 /** The time of the share's next scheduled change of state. */
-function nextChange({ share: { snapshot, policy }, facts, progress }: Access): number {
-  const times = [policy.starts ?? 0, policy.expires ?? 0, progress.wholePost?.isDue ? wholePostDue(progress) : 0]
+function nextChange({ share: { snapshot, policy, quoteExpires = 0 }, facts, progress }: Access): number {
+  const times = [policy.starts ?? 0, policy.expires ?? 0, quoteExpires, progress.wholePost?.isDue ? wholePostDue(progress) : 0]
   return snapshot ? Math.min(...times.filter((time) => time > facts.now)) : Infinity
 }
 
@@ -166,12 +171,16 @@ async function showUnpublished(deps: SharingDeps, account: Did): Promise<void> {
   }
 }
 
-export function createPublisher(deps: SharingDeps): Publish {
+export function createPublisher(
+  deps: SharingDeps,
+  quotes: { regroup(account: Did): Promise<void>; end(account: Did, id: string): Promise<void> },
+): Publish {
   const { clock } = deps.context
 
   /** Returns the next time at which the share's state changes without user action. */
   async function reconcile(account: Did, id: string): Promise<number> {
     await deps.applyRestrictions(account, id)
+    await quotes.end(account, id)
     const access = await deps.context.records(account).update(async (batch) => {
       const loaded = await loadAccess(deps, account, id)
       // A withdrawal cannot be undone, so it waits for the confirmed time too.
@@ -253,6 +262,7 @@ export function createPublisher(deps: SharingDeps): Publish {
     if (await deps.context.records(account).isUndecided()) return await withdrawOnly(account)
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await deps.applyRestrictions(account)
+    await quotes.regroup(account)
     await markChangedCircles(account)
     await markBlockChanges(deps, account, (batch, id) => markDue(deps, batch, id))
     await markMisdated(account)

@@ -7,7 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { requireOpenPosts } from '../../contract/scope.ts'
-import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
+import { type PackageRef, type StoredPost, withoutEndedQuote } from '../../contract/social/post.ts'
 import { requestOrAsk } from '../../network/delivery/index.ts'
 import type { Offers } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'
@@ -16,7 +16,7 @@ import { downloadOf, fileOf, needsPackage, type OpenPackage } from './packages.t
 import { type ReceivedRequest, shares } from './store.ts'
 import type { Sharing } from './types.ts'
 
-type Openable = Pick<StoredPost, 'id' | 'author' | 'content' | 'truncated' | 'limited' | 'package'>
+type Openable = Pick<StoredPost, 'id' | 'author' | 'content' | 'truncated' | 'limited' | 'package' | 'quoteExpires'>
 interface PostReader extends Pick<Sharing, 'open'> {
   handlers: Handlers<typeof posts>
 }
@@ -60,7 +60,8 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
         const post = await find(account, id, review)
         await requireOpenPosts(scope, post.content.quote?.id)
         if (post.truncated) await awaitPackage(account, post)
-        return (post.truncated || post.limited ? await open(account, post) : post).content
+        const { content } = post.truncated || post.limited ? await open(account, post) : post
+        return withoutEndedQuote(content, post.quoteExpires, deps.context.clock.now())
       },
       async 'posts.file'({ post: id, index, review }, { account }) {
         const post = await find(account, id, review)

@@ -11,9 +11,9 @@ import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
-import { createOffers } from '../circles/index.ts'
 import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
+import { createConsentRequests } from './consent-requests.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
 import { createDownloads } from './downloads.ts'
 import { signEarlierShares } from './earlier-shares.ts'
@@ -27,9 +27,9 @@ import { postFetch } from './messages.ts'
 import { listMixedShares } from './other-branch.ts'
 import { outdatedShares } from './outdated.ts'
 import { createPackageReader, fileOf, readBlob } from './packages.ts'
-import { fellowReaders, reconcilePosts } from './passing-on.ts'
+import { fellowReaders, formerReaders, reconcilePosts } from './passing-on.ts'
 import { createPublisher, markDue } from './publisher.ts'
-import { withQuoteRemoval } from './quotes.ts'
+import { createRegrouping, endQuote, withQuoteRemoval } from './quotes.ts'
 import { createPostReader } from './reader.ts'
 import { createReaders } from './readers.ts'
 import { receivedPost, receivePosts } from './receive.ts'
@@ -41,7 +41,7 @@ import { decide } from './rules.ts'
 import { keepSavedAudiences } from './saved-copies.ts'
 import { answerRequests, linkRoutes } from './serve.ts'
 import { signSharesAgain } from './sign-again.ts'
-import { consentRequests, progresses, shares } from './store.ts'
+import { progresses, shares } from './store.ts'
 import type { Sharing } from './types.ts'
 import { createApplyRestrictions } from './unapplied.ts'
 import { createAdditions } from './updates/additions.ts'
@@ -74,12 +74,13 @@ export function createSharing(
   }
   const stopping = new AbortController()
   const openPackage: SharingDeps['openPackage'] = createPackageReader(base, stopping.signal)
-  const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }
+  const regroup = createRegrouping(base)
+  const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage, regroup) }
   const applyRestrictions = createApplyRestrictions(deps, stopping.signal)
-  const publish = createPublisher(deps)
+  const publish = createPublisher(deps, { regroup, end: (account, id) => endQuote(deps, openPackage, account, id) })
   const own = shareHandlers(deps, openPackage, publish)
   const updates = createUpdates(deps, openPackage, publish, own.view)
-  const requests = createOffers(context, people, consentRequests)
+  const { requests, task: endingRequests } = createConsentRequests(deps)
   const reader = createPostReader(deps, openPackage, requests)
   const task = createHomeTask(context, {
     name: 'publishing shares',
@@ -116,6 +117,7 @@ export function createSharing(
     // Tasks stop in reverse order, so waits are aborted first.
     tasks: [
       task,
+      endingRequests,
       downloads.task,
       returnedFiles.task,
       signEarlierShares(deps),
@@ -163,6 +165,7 @@ export function createSharing(
       return !!access && (await passesGate(deps, access, who))
     },
     fellowReaders: (account, post) => fellowReaders(deps, account, post),
+    formerReaders: (account, post) => formerReaders(deps, account, post),
     parkWhileJoining: circles.parkWhileJoining,
     readersOf: deps.readers.of,
     addReader: deps.readers.add,

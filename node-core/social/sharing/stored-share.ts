@@ -80,6 +80,8 @@ export const storedShare = z.object({
   epochs: z.record(circleId, count),
   /** People who may read the share as members of its circles, although they joined after it was made. */
   lateMembers: z.array(did).optional(),
+  /** When the quoted post expires, and the quote with it. */
+  quoteExpires: time.optional(),
   project: projectLink.optional(),
   rule: consentRule,
   stakeholders: z.array(stakeholder),
