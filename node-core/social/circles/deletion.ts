@@ -4,7 +4,7 @@ import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
-import { circleRemoved } from './messages.ts'
+import { circleRemoved, DELETED_VERSION } from './messages.ts'
 import type { Owner } from './owner.ts'
 import type { StoredCircle } from './rules.ts'
 import { type CirclesDeps, circles, deletedCircles, forgetCircle, isFromBackup } from './store.ts'
@@ -15,8 +15,8 @@ export async function deleteCircle(
   { id, owner, nonce, members }: StoredCircle,
 ): Promise<void> {
   const to = members.flatMap((one) => (one.id !== owner && one.state !== 'removed' ? one.id : []))
-  if (to.length > 0) delivery.send(batch, owner, circleRemoved, { nonce, version: Number.MAX_SAFE_INTEGER }, to)
-  const versions = members.map((one) => [one.id, to.includes(one.id) ? Number.MAX_SAFE_INTEGER : one.version])
+  if (to.length > 0) delivery.send(batch, owner, circleRemoved, { nonce, version: DELETED_VERSION }, to)
+  const versions = members.map((one) => [one.id, to.includes(one.id) ? DELETED_VERSION : one.version])
   const earlier = (await batch.get(deletedCircles, id))?.versions
   batch.put(deletedCircles, id, { nonce, versions: { ...earlier, ...Object.fromEntries(versions) } })
   await forgetCircle(batch, id)

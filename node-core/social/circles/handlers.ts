@@ -192,6 +192,7 @@ export function circleHandlers(
     if ('from' in circle) throw new VivimError('forbidden', 'You have not joined this circle.')
     const records = context.records(account)
     const command = commandFor(await identify(account, circle, who))
+    if (command.action === 'invite' && command.who === account) throw new VivimError('bad-request', 'That is your own account.')
     if (isPhoneFriend(command.who)) {
       if (command.action === 'assign') throw new VivimError('bad-request', 'A friend on Delta Chat has no role in a circle.')
       const member = { circle: id, who: command.who, since: earlierPosts ? 0 : context.clock.now() }

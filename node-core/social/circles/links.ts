@@ -8,6 +8,7 @@ import { count, time } from '../../contract/api/fields.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { circleId } from '../../contract/social/policy.ts'
+import { notifyOfAnswer } from './notices.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
@@ -69,7 +70,7 @@ export function createLinks(
       const known = await records(account).get(circles, id)
       // A member who uses a link has lost the circle, for example in a recovery from the phrase.
       if (known && findMember(known, who)?.state === 'active') await reconcile.supplyAll(account, who, circleScope(id))
-      const { settings } = await records(account).update(async (batch) => {
+      const before = await records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)
         if (isFromBackup(membership, account, id)) throw new VivimError('members-awaited')
         const link = await batch.get(links, linkId)
@@ -88,7 +89,7 @@ export function createLinks(
         await owner.saveMember(batch, withoutLink(circle, link?.since), joinedFrom(circle, invited))
         return circle
       })
-      await notifications.notify(account, { kind: 'circle-joined', from: who, subject: id, text: settings.name })
+      await notifyOfAnswer(notifications, before, who, { action: 'accept' })
       await changed(account, { isJoin: true })
     },
   }

@@ -10,7 +10,7 @@ import { createLocks } from '../../util/lock.ts'
 import { rememberNames } from '../people/index.ts'
 import type { AskForKey } from './catch-up.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
-import { circleCards, circleInvite, circleRemoved, circleUpdate } from './messages.ts'
+import { circleCards, circleInvite, circleRemoved, circleUpdate, DELETED_VERSION } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { takePins } from './pins.ts'
 import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
@@ -78,6 +78,8 @@ export function receiveFromOwners(
     // The invitation overtook the removal that came before it.
     if (known) await forget(account, id)
     await offers.put(account, { ...body, id, from, time: context.clock.now(), accepted: false })
+    // An earlier invitation's notification would make this one pass for a repeat.
+    await notifications.retractAll(account, id)
     await notifications.notify(account, { kind: 'circle-invite', from, subject: id, text: body.settings.name })
   })
 
@@ -148,7 +150,8 @@ export function receiveFromOwners(
     if (version === 0 || body.version < version) return
     const circle = await context.records(account).get(circles, id)
     await notifications.retractAll(account, id)
-    if (circle) await notifications.notify(account, { kind: 'circle-removed', from, subject: id, text: circle.settings.name })
+    const kind = body.version === DELETED_VERSION ? 'circle-deleted' : 'circle-removed'
+    if (circle) await notifications.notify(account, { kind, from, subject: id, text: circle.settings.name })
     await joining.discard(account, id)
     await forget(account, id)
   })

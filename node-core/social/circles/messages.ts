@@ -28,6 +28,8 @@ export const invitationBody = z.object({
 })
 /** From a circle's owner: invites the recipient. @since 0.1.0 */
 export const circleInvite = defineMessage('circle.invite', 'person', invitationBody, fromOwner)
+/** The `version` of a `circle.removed` that says that the circle was deleted. */
+export const DELETED_VERSION = Number.MAX_SAFE_INTEGER
 /** From a circle's owner: the recipient is no longer a member. @since 0.1.0 */
 export const circleRemoved = defineMessage('circle.removed', control.members, z.object({ nonce: circleId, version: count }), {
   ...fromOwner,

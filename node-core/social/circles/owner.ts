@@ -19,6 +19,7 @@ import {
   circleUpdate,
   rosterStatement,
 } from './messages.ts'
+import { notifyOfAnswer } from './notices.ts'
 import { signedPins } from './pins.ts'
 import { openLinksOf } from './roster.ts'
 import {
@@ -203,7 +204,7 @@ export function createOwner(
   }
 
   const apply: Owner['execute'] = async (account, id, from, command, card, proof) => {
-    const { settings } = await context.records(account).update(async (batch) => {
+    const before = await context.records(account).update(async (batch) => {
       const circle = await batch.get(circles, id)
       if (circle?.owner !== account) throw new VivimError('not-found')
       const member = applyCommand(circle, from, command)
@@ -219,8 +220,7 @@ export function createOwner(
       else if (command.action === 'accept') await refresh(batch, circle, from)
       return circle
     })
-    if (command.action === 'accept')
-      await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
+    await notifyOfAnswer(notifications, before, from, command)
     delivery.unpark(account, circleScope(id))
     await changed(account, { isJoin: command.action === 'invite' || command.action === 'accept' })
   }

@@ -106,6 +106,9 @@ export function createPosts(deps: FeedDeps) {
       if (isRetitled) await notifications.retractAll(account, post.id, before.post.circle?.id)
       // A circle's posts share a notification, which cannot tell a repeat.
       const isRepeat = kind === 'share' && before?.post.circle && !isRetitled
+      // The quoted author is asked for consent too, which is no second piece of news.
+      if (kind === 'quote' && !before)
+        await notifications.retract(account, { kind: 'consent-request', from: post.author, subject: post.id })
       if (kind && !isExtension && !isRepeat)
         await notifications.notify(account, {
           kind,
@@ -200,9 +203,12 @@ export function createPosts(deps: FeedDeps) {
       const entry = await timeline.findEntry(account, id)
       if (!entry || (await people.isBlocked(account, entry.post.author)))
         throw new VivimError('not-found', 'There is no such post.')
-      if (action !== 'view' && entry.post.author !== account && !entry.post.permissions[action])
-        throw new VivimError('forbidden', `You do not have the “${action}” permission for this post.`)
-      return entry
+      const { author, permissions, circle } = entry.post
+      if (action === 'view' || author === account || permissions[action]) return entry
+      const role = circle && (await deps.circles.roster(account, circle.id))?.members.get(account)?.role
+      if (role === 'viewer' && action !== 'save')
+        throw new VivimError('forbidden', 'You are a viewer in this circle, so you can only read.')
+      throw new VivimError('forbidden', `You do not have the “${action}” permission for this post.`)
     },
     /** Applies an own post's policy to someone else. A person who may not view the post cannot tell that it exists. */
     async authorize(account: Did, id: string, actor: string, action: Action): Promise<void> {

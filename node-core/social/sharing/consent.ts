@@ -66,6 +66,8 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
       if (known?.terms === body.terms) return
       const notice = { kind: 'consent-request', from, subject: id } as const
       await notifications.retract(account, notice)
+      // The feed has announced a quote that is published without waiting for an answer.
+      if (body.reason === 'quoted' && body.rule === 'author' && (await deps.posts.find(account, id))) return
       await notifications.notify(account, { ...notice, text: clip(body.content.warning ?? textOf(body.content), 140) })
     }),
   )

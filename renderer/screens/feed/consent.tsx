@@ -20,12 +20,16 @@ export function Consent({ request }: { request: ConsentRequest }) {
   )
 }
 
-export function ConsentTerms({ request: { author, audience, answer, rule } }: { request: ConsentRequest }) {
+export function ConsentTerms({ request: { author, audience, answer, rule, reason } }: { request: ConsentRequest }) {
   const text = useText()
   return (
     <>
       <PersonRow person={author}>{answer && <span className={css.badge}>{text(`social.answer.${answer}`)}</span>}</PersonRow>
-      <p>{text('social.notice.consent-request', { name: author.name })}</p>
+      <p>
+        {text(reason === 'quoted' && rule === 'author' ? 'social.notice.quote' : 'social.notice.consent-request', {
+          name: author.name,
+        })}
+      </p>
       <p className={css.soft}>
         {text('social.share.audience')}:{' '}
         {audience.public

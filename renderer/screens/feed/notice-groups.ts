@@ -29,7 +29,7 @@ export function wordsOf({ kind, from: { name }, circle, posts: count }: Notifica
 
 export function pathOf({ kind, subject, from, reply, circle, posts }: Notification): string {
   if (circle && posts) return `/circles/${circle.id}`
-  if (kind === 'circle-joined' && subject) return `/circles/${subject}`
+  if (['circle-joined', 'circle-left', 'circle-declined'].includes(kind) && subject) return `/circles/${subject}`
   if (kind.startsWith('circle')) return '/circles'
   if (kind.endsWith('request')) return '/notifications'
   if (kind === 'message') return `/messages/${subject}`

@@ -44,7 +44,9 @@ export default function NotificationsScreen() {
   const { run: markRead } = useWrite(notifications['notifications.read'], { background: true })
   // An open request has its own row, so its notification is left out.
   const requestIds = new Set([...(requests.items ?? []), ...(asked.items ?? [])].map(({ id }) => id))
-  const others = notices.items?.filter(({ kind, subject }) => !(subject && kind.endsWith('request') && requestIds.has(subject)))
+  const others = notices.items?.filter(
+    ({ kind, subject }) => !(subject && (kind.endsWith('request') || kind === 'quote') && requestIds.has(subject)),
+  )
   const until = notices.items?.find(({ read }) => !read)?.time
   const oldestUnread = notices.items?.findLast(({ read }) => !read)?.time ?? Number.POSITIVE_INFINITY
   // Rows stay marked as new for this visit, although they are reported as read at once.
@@ -160,7 +162,14 @@ function Invitation({ circle }: { circle: string }) {
   )
   return (
     isOpen && (
-      <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(circles['circles.accept'], { circle })} />
+      <>
+        <ActionButton
+          kind="primary"
+          label={text('social.accept')}
+          action={(call) => call(circles['circles.accept'], { circle })}
+        />
+        <ActionButton label={text('social.decline')} action={(call) => call(circles['circles.leave'], { circle })} />
+      </>
     )
   )
 }

@@ -1,4 +1,5 @@
 /** A post in the reader: it grows in place, shows replies at their passages, and keeps its actions in view. */
+
 import { X } from 'lucide-react'
 import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
 import { feed, type Reply } from '../../../node-core/contract/api/social/feed.ts'
@@ -9,11 +10,11 @@ import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { filesOf, type LoadFile } from '../../components/social/post-body.tsx'
 import { Actions, PostByline } from '../../components/social/post-card.tsx'
-import social from '../../components/social/social.module.css'
 import type { Thread } from '../../queries/feed.ts'
 import { useWrite } from '../../queries/write.ts'
 import { SharedReader } from '../reader/shared/shared-reader.tsx'
 import css from './discussion.module.css'
+import { NoReplies } from './no-replies.tsx'
 import { PassageReply } from './passage-reply.tsx'
 import type { Quote } from './quote-field.tsx'
 import { Replies } from './replies.tsx'
@@ -161,7 +162,7 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
               sent={onSent}
             />
           ) : (
-            <p className={social.soft}>{text('places.post.closed')}</p>
+            <NoReplies post={post} />
           )}
           <Actions
             post={post}

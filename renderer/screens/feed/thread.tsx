@@ -21,11 +21,11 @@ import own from '../../components/social/post.module.css'
 import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
 import { SeenMark } from '../../components/social/seen-mark.tsx'
-import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { type Thread, useThread } from '../../queries/feed.ts'
 import { useSnapshot } from '../../queries/social.ts'
 import { Skeleton } from '../reader/transcript/skeleton.tsx'
+import { NoReplies } from './no-replies.tsx'
 import { PostReader } from './post-reader.tsx'
 import { Replies } from './replies.tsx'
 import { ReplyForm } from './reply-form.tsx'
@@ -131,7 +131,7 @@ function OpenPost({ thread }: { thread: Thread }) {
           <ReplyForm post={post} focused={target === 'reply'} sent={(reply) => setSent(reply.id)} />
         </div>
       ) : (
-        <p className={css.soft}>{text('places.post.closed')}</p>
+        <NoReplies post={post} />
       )}
       {related}
     </SocialPage>

@@ -92,6 +92,7 @@ function ProfilePosts({ person: { id, name, self, vivim, following, blocked } }:
   const enabled = useCapability('share') && !self && !blocked && !(vivim && following === 'accepted')
   const { data, isLoading } = useSnapshot('recent', feed['feed.fetch-recent'], { person: id }, { enabled })
   const hint = self ? 'social.shares.none' : following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts'
+  if (blocked) return <Empty title={text('places.people.blocked', { name })}>{text('places.people.blocked.text')}</Empty>
   const title = text(enabled && !data?.answered ? 'posts.recent.failed' : 'social.feed.empty')
   return <Posts filter={{ person: id }} empty={isLoading ? <Loading /> : <Empty title={title}>{text(hint, { name })}</Empty>} />
 }

@@ -15,6 +15,7 @@ export const notification = z
       ...(['follow', 'follow-request', 'follow-accepted', 'request', 'report', 'takedown'] as const),
       ...(['share', 'reply', 'like', 'reshare', 'quote', 'mention'] as const),
       ...(['circle-invite', 'circle-joined', 'circle-removed', 'circle-request'] as const),
+      ...(['circle-deleted', 'circle-left', 'circle-declined'] as const),
       ...(['consent-request', 'consent-given', 'consent-objected', 'consent-withdrawn'] as const),
       ...(['message', 'call', 'guest-reply'] as const),
     ]),
