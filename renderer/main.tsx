@@ -14,7 +14,7 @@ import { followKeyboard } from './app/on-screen-keyboard.ts'
 import { OwnFiles } from './app/own-files.ts'
 import { applyPreferences, loadPreferences } from './app/preferences.ts'
 import { browserName, takeSecret } from './app/session/location.ts'
-import { createSession } from './app/session/session.ts'
+import { createSession, isErasing } from './app/session/session.ts'
 import type { StoredSession } from './app/session/session-key.ts'
 import { receiveShares } from './app/share-target.ts'
 import { clearEntryPositions } from './app/tab-positions.ts'
@@ -85,6 +85,7 @@ async function start(): Promise<void> {
     device,
     pending: storeInIndexedDb<PendingPairing>(indexedDB, 'vivim-pairing', 'pairing'),
     name: browserName(navigator.userAgent),
+    tabs: new BroadcastChannel('vivim-session'),
   })
   const base = createClient(connection.fetch, session, () => (connection.isPlain() ? newRequest() : undefined))
   const install = createWorkerInstaller(navigator.serviceWorker, () => location.reload())
@@ -127,6 +128,7 @@ async function start(): Promise<void> {
   session.subscribe(() => {
     const { currentState } = session
     if (currentState.state === 'signed-in') {
+      if (keeper.current.signedOut) keeper.change({ signedOut: undefined })
       // Requests wait while this opens, and only a paired browser has anything to open.
       if (connection.state.device) void offline.open(session.device).then(async () => (await offline.layer())?.retry())
       if (session.device)
@@ -137,11 +139,12 @@ async function start(): Promise<void> {
       if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
     }
     // Keep the cache if the sign-out reason may be temporary, such as a different node responding.
-    if (currentState.state !== 'signed-out') return
-    if (currentState.why !== 'left' && currentState.why !== 'revoked' && currentState.why !== 'forgotten') return
+    if (currentState.state !== 'signed-out' || !isErasing(currentState.why)) return
+    const { why } = currentState
     // Reset first, so a reload does not mistake the removal for eviction.
-    keeper.change({ held: false })
-    void offline.remove(currentState.why !== 'left')
+    keeper.change({ held: false, signedOut: why })
+    void offline.remove(why === 'revoked' || why === 'forgotten')
+    void install.endPush()
   })
   for (const event of ['online', 'focus']) window.addEventListener(event, async () => (await offline.layer())?.retry())
   show({ session, client: offline.client, offline: { offline, install, connection } })

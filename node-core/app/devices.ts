@@ -3,15 +3,17 @@
 import { createRecords, publishedTable } from '../account/devices/account-records.ts'
 import { createDeviceAuthorization } from '../account/devices/authorization.ts'
 import { createGrants, type GrantDeps } from '../account/devices/grants.ts'
-import { deviceHandlers } from '../account/devices/handlers.ts'
+import { type DeviceDeps, deviceHandlers, listGranted } from '../account/devices/handlers.ts'
 import { introduction } from '../account/devices/introduction.ts'
 import { type PairingDeps, pairingHandlers } from '../account/devices/pairing-handlers.ts'
 import { createPairings } from '../account/devices/pairings.ts'
+import { createRefusals } from '../account/devices/refusals.ts'
 import { findAccount, rootKeyOf } from '../account/identity/accounts.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../account/sessions/index.ts'
 import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import type { Did } from '../contract/ids.ts'
+import { restoreOf } from '../social/reconcile/tables.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { LibraryFeature } from './library.ts'
 import { adaptersOf } from './network/adapters.ts'
@@ -28,6 +30,7 @@ const SESSION_SWEEP_MS = 30_000
 export type Devices = Awaited<ReturnType<typeof createDevices>>
 
 interface DevicesDeps {
+  context: Parameters<typeof createRefusals>[0]
   library: Pick<LibraryFeature, 'remake'>
   sync: Pick<Sync, 'acknowledged' | 'following' | 'stalled'>
   urls: NodeUrls
@@ -59,7 +62,7 @@ export async function createDevices(
     | 'write'
     | 'writer'
   >,
-  { library, sync, urls, nodeKey, closing }: DevicesDeps,
+  { context, library, sync, urls, nodeKey, closing }: DevicesDeps,
 ) {
   const { acknowledged, following, stalled } = sync
   const { config, keychain, reader, keysOf, accountOf, random, clock, scheduler, append, accept } = store
@@ -100,7 +103,11 @@ export async function createDevices(
     clock,
     random,
     nodeKey,
-    devices: { ...authorization, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: authorization.refresh }) },
+    devices: {
+      ...authorization,
+      assertAccepted: (account, device): Promise<void> => refusals.assertAccepted(account, device),
+      introduce: introduction({ reader, keysOf, accountOf, accept, refresh: authorization.refresh }),
+    },
     store: createSessionStore({
       storage: store.transactor,
       shared: store.cluster !== undefined,
@@ -144,13 +151,21 @@ export async function createDevices(
       authorization.grantOf(account, device) !== undefined ||
       authorization.grantOf(account, accountOf(account).device)?.capabilities.includes('grant') !== false,
   })
+  const deviceDeps: DeviceDeps = {
+    ...grantDeps,
+    outdated: async (account) => (await Promise.all(outdatedFinders.map((find) => find(account)))).flat(),
+    rootOf: (account) => rootKeyOf({ keychain }, account),
+  }
+  const refusals = createRefusals(context, {
+    granted: (account) => listGranted(deviceDeps, account),
+    restoreOf: (account) => restoreOf(reader, accountOf(account).id),
+    signedIn: sessions.signedInDevices,
+    endSessions: sessions.endDevice,
+  })
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
-    ...deviceHandlers({
-      ...grantDeps,
-      outdated: async (account) => (await Promise.all(outdatedFinders.map((find) => find(account)))).flat(),
-      rootOf: (account) => rootKeyOf({ keychain }, account),
-    }),
+    ...deviceHandlers(deviceDeps),
+    ...refusals.handlers,
     ...records.handlers,
   }
   return {
@@ -177,7 +192,11 @@ export async function createDevices(
         pairings,
         computerLink,
         recoveryOf: async (did) => (await findAccount(store.reader, did))?.recovery,
-        authorize: createGrants(grantDeps).authorize,
+        async authorize(account, asked) {
+          const authorized = await createGrants(grantDeps).authorize(account, asked)
+          await refusals.confirm(account, asked.device)
+          return authorized
+        },
       }),
     recordOf: records.recordOf,
     handlers,
@@ -185,6 +204,7 @@ export async function createDevices(
       await sessions.load(account.did)
       await authorization.refresh(account)
     },
+    openAccount: ({ did }: OpenAccount) => refusals.noteRestore(did),
     disconnectAccount: ({ did }: OpenAccount) => sessions.unload(did),
   }
 }

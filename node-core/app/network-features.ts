@@ -36,8 +36,8 @@ export const networkFeatures = featureList<Core>()
   })
   .add('devices', {
     hosted: ['auth', 'sessions', 'links', 'devices'],
-    create: async (_, { store, library, sync, urls, nodeKey, closing }) =>
-      (await import('./devices.ts')).createDevices(store, { library, sync, urls, nodeKey, closing }),
+    create: async (context, { store, library, sync, urls, nodeKey, closing }) =>
+      (await import('./devices.ts')).createDevices(store, { context, library, sync, urls, nodeKey, closing }),
   })
   .add('notes', {
     hosted: ['notes'],

@@ -66,6 +66,7 @@ export const catalogue = {
     'This device’s key is in use in two places, possibly because its data was copied. It needs a new key to sync. ' +
       'Nothing was lost.',
   ),
+  'device-unconfirmed': entry(403, 'The node was restored from a backup. Pair this device again, or confirm it on the node.'),
   'pairing-invalid': entry(403, 'That pairing code or link is wrong, used or expired.'),
   'other-node': entry(409, 'A different node is at that address. If you moved or restored your node, add it again.'),
   'node-revoked': entry(

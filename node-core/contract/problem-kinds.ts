@@ -99,9 +99,14 @@ const kinds = {
     screen: '/settings/network',
   },
   'links-restored': {
-    text: 'The backup brought back the link to “{subject}”. You may have revoked it since.',
-    action: 'Run “vivim share restored”, and revoke the links that must stay closed.',
+    text: 'The backup brought back the link to “{subject}”. It stays closed, because you may have revoked it since.',
+    action: 'Run “vivim share restored”. Revoke the links that must stay closed, and open the others with --keep.',
     screen: '/shares',
+  },
+  'device-unconfirmed': {
+    text: 'The backup brought back the device “{subject}”. This computer refuses it, because you may have revoked it since.',
+    action: 'Pair it again, or run “vivim device revoke DEVICE” or “vivim device confirm DEVICE”.',
+    screen: '/settings/devices',
   },
   'share-held': {
     text: 'Two computers changed your share “{subject}”, and what one of them hid could not be applied yet. Nothing of it is sent.',

@@ -29,6 +29,8 @@ const shape = z.object({
   offersSetup: z.boolean().optional().catch(undefined),
   /** Whether a cache existed. Used to detect eviction by the browser. */
   held: z.boolean().catch(false),
+  /** Why this browser's key was deleted, for the sign-in screen after a reload. */
+  signedOut: z.enum(['left', 'left-offline', 'revoked', 'forgotten']).optional().catch(undefined),
   /** Whether the account had friends at the last start. If so, the code that picks the first page loads at once. */
   hadFriends: z.boolean().optional().catch(undefined),
   /** Whether this device has said that it is ready to work offline. */

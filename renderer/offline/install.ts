@@ -5,6 +5,8 @@ import { shareScope } from '../worker/share-target.ts'
 export interface WorkerInstaller {
   begin(): Promise<void>
   end(): Promise<void>
+  /** Ends the push subscription, so that a node which was not told of a sign-out can send no more messages. */
+  endPush(): Promise<void>
   /** Requests a background sync of the outbox, if the browser supports it. */
   readonly sendLater: () => void
   /** Calls `ready` when an update has been downloaded. Its argument activates the update and reloads. */
@@ -49,6 +51,10 @@ export function createWorkerInstaller(workers: ServiceWorkerContainer | undefine
       for (const registration of (await workers?.getRegistrations()) ?? [])
         if (![pushScope, shareScope].some((scope) => registration.scope.endsWith(scope))) await registration.unregister()
       for (const name of workers ? await caches.keys() : []) await caches.delete(name)
+    },
+    async endPush() {
+      for (const registration of (await workers?.getRegistrations()) ?? [])
+        if (registration.scope.endsWith(pushScope)) await registration.unregister()
     },
     sendLater() {
       // Most browsers lack background sync and send on the next visit instead.

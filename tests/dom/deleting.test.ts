@@ -58,7 +58,7 @@ it('says right after an upload that it left a deleted conversation out', async (
 
 it('asks about the links that a restore brought back', async () => {
   await using backup = await backUp(ada)
-  await backup.restore({ closesLinks: true })
+  await backup.restore()
   await openApp(ada, '/restore/finish')
   await shows(/does not serve them yet.*Second/)
   await press('Let the remaining links open')

@@ -215,6 +215,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'devices.grant': 'admin',
   'devices.revoke': 'admin',
   'devices.rename': 'admin',
+  'devices.confirm': 'admin',
+  'devices.sign-out': 'any session',
   'devices.authorize': 'admin',
   'devices.changes': 'admin',
   'devices.review': 'admin',

@@ -7,6 +7,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { toolDefinitions } from '../../node-core/assistants/tools/tool-definitions.ts'
+import { createCache } from '../../node-core/base/cache/index.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import type { Method } from '../../node-core/contract/method.ts'
@@ -23,6 +24,7 @@ import { circleOf } from '../kit/social/feed.ts'
 import { type PlantedChat, placesOf, plantedChat } from '../kit/social/planted-chat.ts'
 import { standInModel } from '../kit/stand-in-model.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
+import { holdersOf } from '../kit/store/labels.ts'
 
 const shuffled = <T>(items: T[], round: number): T[] =>
   fc.sample(fc.shuffledSubarray(items, { minLength: items.length }), { seed: seed * 10 + round, numRuns: 1 })[0] ?? []
@@ -254,6 +256,36 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
     const own = await Promise.all(live.map(({ id: share }) => desktop.call('shares.get', { share })))
     expect(planted.wordsIn([received, own.map(({ content }) => content), await friend.call('feed.list', {})])).toEqual([])
     expect((await desktop.call('problems.list', {})).items.map(({ kind }) => kind)).not.toContain('share-held')
+  })
+
+  it('has its words only in the stores whose labels allow that', async () => {
+    const { desktop, laptop, friend, sync } = world
+    const planted = plantedChat('numbat')
+    const words = Object.values(planted.word)
+    const { conversation } = await useEverywhere(planted, 5)
+    const holders = async (...labels: string[]) =>
+      (await Promise.all([desktop, laptop, friend].map((node) => holdersOf(node, labels, words)))).flat()
+    expect(await holders('none')).toEqual([])
+    expect(await holders('post')).toContain('feed.post: post')
+
+    const remains = await desktop.call('conversations.remains', { conversations: [conversation] })
+    for (const { id } of [...remains.shares, ...remains.drafts]) await desktop.call('shares.revoke', { share: id })
+    const message = (await desktop.call('chats.messages', { chat })).items.find((one) => planted.wordsIn(one).length > 0)?.id
+    await desktop.call('chats.delete-message', { chat, message } as never)
+    await sync()
+    await soon(() => holders('none', 'post', 'in transit')).toEqual([])
+    for (const { id } of [...remains.conversations, { id: conversation }])
+      await desktop.call('conversations.delete', { conversation: id })
+    await sync()
+    await soon(() => holders('derived')).toEqual([])
+  })
+
+  it('would be found in a cache that is wrongly labelled', async () => {
+    const { context, did } = world.friend
+    const limits = () => ({ items: 1, bytes: Infinity })
+    const cache = createCache(context, { name: 'test.mislabelled', source: 'none', subject: 'none', time: () => 1, limits })
+    await cache.put(did, 'key', { nested: [Buffer.from('A Dunnart')] })
+    expect(await holdersOf(world.friend, ['none'], ['dunnart'])).toEqual(['test.mislabelled: none'])
   })
 
   it('leaves no word anywhere once it is deleted with all its copies', async () => {

@@ -127,6 +127,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'devices.revoke': ({ device }) => [{ device }],
   'delta-chat.revoke-device': ({ device }) => [{ device }],
   'devices.authorize': ({ device }) => [{ device }],
+  'devices.confirm': ({ device }) => [{ device }],
   'devices.changes': ({ device }) => [{ device }],
   'devices.review': ({ device }) => [{ device, later: 'discard' }],
   'devices.rename': ({ device }) => [{ device, name: 'taken' }],

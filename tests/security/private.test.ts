@@ -252,7 +252,10 @@ describe('every method, stream and tool in the contract', () => {
     const { profile } = await ada.call('profile.get', {})
     // The reads come first, because a write may store an id that it was given.
     const methods = Object.entries<Method>(api)
-      .filter(([name, { callers, capability }]) => callers === 'session' && capability !== 'admin' && name !== 'auth.end')
+      .filter(
+        ([name, { callers, capability }]) =>
+          callers === 'session' && capability !== 'admin' && !['auth.end', 'devices.sign-out'].includes(name),
+      )
       .sort(([, a], [, b]) => Number(b.capability === 'read') - Number(a.capability === 'read'))
     expect(methods.length).toBeGreaterThan(200)
     for (const [name, { input, reads }] of methods) {

@@ -69,10 +69,10 @@ describe('a link that was revoked after the backup', () => {
     return { ada, revoked, kept, backup, problems, [Symbol.asyncDispose]: dispose }
   }
 
-  it('stays closed after a restore in the app, until the user has checked the links', async () => {
+  it('stays closed after a restore, until the user has checked the links', async () => {
     await using made = await withRevokedLink()
     const { ada, revoked, kept, backup, problems } = made
-    await backup.restore({ closesLinks: true })
+    await backup.restore()
     const fresh = await byLink(ada, 'New')
     expect(await Promise.all([revoked, kept, fresh].map(({ link }) => opens(link)))).toEqual([false, false, true])
     expect(await problems()).toEqual(['Kept', 'Revoked'])
@@ -81,13 +81,7 @@ describe('a link that was revoked after the backup', () => {
     expect([await opens(revoked.link), await opens(kept.link), await problems()]).toEqual([false, true, []])
   })
 
-  it('opens again after the command, and is listed as a problem', async () => {
-    await using made = await withRevokedLink()
-    await made.backup.restore()
-    expect([await opens(made.revoked.link), await made.problems()]).toEqual([true, ['Kept', 'Revoked']])
-  })
-
-  it('is listed although it was also uploaded, because its first address opens again', async () => {
+  it('is listed although it was also uploaded, because its key also opens its first address', async () => {
     await using host = await linkHost()
     await using ada = await socialNode({ handle: 'ada' })
     const { id: share, link } = await byLink(ada, 'Both')
@@ -95,7 +89,7 @@ describe('a link that was revoked after the backup', () => {
     await using backup = await backUp(ada)
     await ada.call('shares.revoke', { share })
     await backup.restore()
-    expect(await opens(link)).toBe(true)
+    expect(await opens(link)).toBe(false)
     expect((await ada.call('shares.restored-links', {})).items).toMatchObject([{ id: share }])
   })
 

@@ -5,7 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { ancestorsOf, rootsOf } from '../../log/authority.ts'
 import { currentRootKey, phraseKeys } from '../identity/index.ts'
-import { type Account, createGrants, type GrantDeps, type Row } from './grants.ts'
+import { type Account, createGrants, type GrantDeps, type Item, type Row } from './grants.ts'
 import type { DeviceListing } from './listing.ts'
 import { grantAgain, needsAuthorization, type RootKey, revokeDevice } from './revoking.ts'
 
@@ -16,12 +16,26 @@ export interface DeviceDeps extends GrantDeps {
   outdated?(account: Did): Promise<readonly Did[]>
 }
 
-export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
-  const { reader, accountOf, append, authorization } = parts
+/** The devices, with the state that their grants give them. `refusals.ts` adds the other states. */
+export async function listGranted(parts: DeviceDeps, did: Did): Promise<Item[]> {
+  const { reader, accountOf } = parts
+  const { listingOf, itemOf } = createGrants(parts)
+  const account = accountOf(did)
+  const listing = await listingOf(account)
+  const rows = new Map((await reader.all<Row>(selectRows, [account.id])).map((row) => [row.did, row]))
+  const synced = await parts.synced?.(account.id)
+  const outdated = await parts.outdated?.(did)
+  return [...listing.devices.values()].map((device) => ({
+    ...itemOf(account, device, rows.get(device.did), synced?.get(device.did)),
+    ...(needsAuthorization(listing, device) && { needsAuthorization: true }),
+    ...(outdated?.includes(device.did) && { needsUpdate: true }),
+  }))
+}
+
+export function deviceHandlers(parts: DeviceDeps): Handlers<Omit<typeof devices, 'devices.confirm' | 'devices.sign-out'>> {
+  const { accountOf, append, authorization } = parts
   const grants = createGrants(parts)
-  const { listingOf, known, itemOf } = grants
-  const rowsOf = async (account: Account): Promise<Map<Did, Row>> =>
-    new Map((await reader.all<Row>(selectRows, [account.id])).map((row) => [row.did, row]))
+  const { known } = grants
   /** Error: `keys-missing`. */
   async function rootFor(account: Account, { authority }: DeviceListing, message: string): Promise<RootKey> {
     const root = await parts.rootOf(account)
@@ -29,19 +43,7 @@ export function deviceHandlers(parts: DeviceDeps): Handlers<typeof devices> {
     return root
   }
   return {
-    async 'devices.list'(_, { account: did }) {
-      const account = accountOf(did)
-      const [listing, rows] = await Promise.all([listingOf(account), rowsOf(account)])
-      const synced = await parts.synced?.(account.id)
-      const outdated = await parts.outdated?.(did)
-      const items = [...listing.devices.values()].map((device) => ({
-        ...itemOf(account, device, rows.get(device.did), synced?.get(device.did)),
-        ...(needsAuthorization(listing, device) && { needsAuthorization: true }),
-        ...(outdated?.includes(device.did) && { needsUpdate: true }),
-      }))
-      return { items }
-    },
-
+    'devices.list': async (_, { account }) => ({ items: await listGranted(parts, account) }),
     'devices.grant': (asked, { account }) => grants.grant(account, asked),
     async 'devices.revoke'({ device: target, changes: later }, { account: did }) {
       const account = accountOf(did)

@@ -16,6 +16,13 @@ import { rememberDeviceQuery } from './former-devices.ts'
 import { countRevoked, decideOwnChanges, keepAgreedChanges } from './keep-changes.ts'
 import { commitmentTo, currentRootKey, phraseKeys } from './roots.ts'
 
+/** A new computer often has the lost one's name, and the user must tell them apart to revoke the right one. */
+function unusedName(wanted: string, taken: readonly string[]): string {
+  let name = wanted
+  for (let number = 2; taken.includes(name); number++) name = `${wanted.slice(0, 190).toWellFormed()} (${number})`
+  return name
+}
+
 /**
  * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device
  * was revoked, `vouch` decides whether to keep its later changes. They are kept by default, since the phrase proves
@@ -44,11 +51,12 @@ export async function recoverAccount(
   )
   const sealer = AesSealer.from(keys.store, random)
   const authorityEvents = await readAuthorityEvents(reader, row.id, sealer)
+  const authority = authorityFrom(did, authorityEvents)
   const bundle: KeyBundle = {
     v: 1,
     kek,
     // Use the current root, since the original may have been rotated.
-    root: currentRootKey(phrase, rootsOf(authorityFrom(did, authorityEvents))).seed,
+    root: currentRootKey(phrase, rootsOf(authority)).seed,
     device: random(32),
     encryption: random(32),
     successor: commitmentTo(phrase.successor(0)),
@@ -57,7 +65,11 @@ export async function recoverAccount(
   const vouches = revoked > 0 && (await vouch(revoked))
   const device = didOf(privateKeyOf(bundle.device))
   await keychain.set(keychainEntryName(device), encodeBundle(bundle))
-  const account = await startAccount(parts, { ...row, device }, bundle, keys)
+  const name = unusedName(
+    parts.device.name,
+    [...authority.grants.values()].map((grant) => grant.name),
+  )
+  const account = await startAccount({ ...parts, device: { ...parts.device, name } }, { ...row, device }, bundle, keys)
   const signer = { did: device, key: account.deviceKey }
   await decideOwnChanges(parts, row, sealer, signer, vouches)
   if (!keepUnsynced && revoked === 0)

@@ -48,6 +48,8 @@ export interface DeviceCheck {
   isRevoked(account: Did, device: Did): boolean
   /** Whether its chain has forked. */
   isForked(account: Did, device: Did): boolean
+  /** Throws if the node refuses a device despite its valid grant. */
+  assertAccepted?(account: Did, device: Did): Promise<void>
   /** Registers an unknown device if its first event holds a root grant. Otherwise does nothing. */
   introduce(account: Did, device: Did, first: SignedEvent): Promise<void>
 }
@@ -228,8 +230,8 @@ export async function createSessions({
     deviceChallenge: (account: Did): { challenge: string; expires: number } => deviceChallenges.create(account),
 
     /**
-     * Signs in a device with a signed challenge. Only a caller that proved the key gets `device-revoked` or `device-forked`;
-     * every other failure is `unauthenticated`.
+     * Signs in a device with a signed challenge. Only a caller that proved the key gets `device-revoked`, `device-forked` or
+     * `device-unconfirmed`; every other failure is `unauthenticated`.
      */
     async signInDevice(
       proof: { account: Did; device: Did; challenge: string; signature: string; address?: string | undefined },
@@ -243,6 +245,7 @@ export async function createSessions({
       if (proven && devices.isForked(account, device)) throw new VivimError('device-forked')
       if (!proven || !granted)
         throw new VivimError('unauthenticated', 'The signature or challenge is invalid, or the device is not authorized.')
+      await devices.assertAccepted?.(account, device)
       const now = clock.now()
       const record: SessionRecord = {
         account,

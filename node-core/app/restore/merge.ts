@@ -1,24 +1,19 @@
 /**
  * Brings the library that a restore or a pairing has set aside into the one that replaced it.
- * Invariants: Private rules and deletions are committed before any content arrives, and every step can be repeated.
+ * Invariants: restrictions, Private rules and deletions are committed before any content arrives, and every step can be repeated.
  */
 
 import { MERGE_IMPORT } from '../../account/backup/staged-restore.ts'
-import type { ApiCall } from '../../assistants/host.ts'
-import type { OpenAccount } from '../../base/accounts.ts'
-import type { ContextWith } from '../../base/feature.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { eventTypes } from '../../contract/events.ts'
 import { type ConversationId, toBase32 } from '../../contract/ids.ts'
 import { asOwner } from '../../contract/owner-scope.ts'
-import type { ScopeOf } from '../../contract/scope.ts'
 import {
   conversationHash,
   conversationIdFor,
   findRow,
   headOf,
-  type Library,
   rowColumns,
   type StoredRow,
   sourceOf,
@@ -26,23 +21,11 @@ import {
 } from '../../library/conversations/index.ts'
 import { archiveOf } from '../../library/export/archive.ts'
 import { exportFiles } from '../../library/export/files.ts'
-import type { ImportJobs } from '../../library/imports/index.ts'
 import { mergedDeletions } from '../../library/imports/merged-deletions.ts'
 import { carryOverPrivate } from '../../library/projects/carry-over.ts'
-import type { Groups } from '../../library/projects/index.ts'
 import { readEvents } from '../../log/read.ts'
-import { shares } from '../../social/sharing/index.ts'
-
-/** What merging needs of each of the two nodes. */
-export interface MergeSide {
-  readonly context: ContextWith<'blobs' | 'clock' | 'keysOf' | 'reader' | 'records'>
-  readonly account: OpenAccount
-  readonly library: Library
-  readonly jobs: Pick<ImportJobs, 'receive'>
-  readonly scopeOf: ScopeOf
-  readonly call: ApiCall
-  groupsOf(account: number): Promise<Groups>
-}
+import type { MergeSide } from './merge-side.ts'
+import { repeatRestrictions } from './repeat.ts'
 
 /** A deleted row has no id left, and its version is the position of the event that deleted it. */
 async function deletedId({ context, account }: MergeSide, { version }: StoredRow): Promise<Uint8Array | undefined> {
@@ -50,27 +33,15 @@ async function deletedId({ context, account }: MergeSide, { version }: StoredRow
   return attempt(() => eventTypes['library.conversation-deleted'].parse(event?.parts[0]?.value()).conversation)
 }
 
-/** A backup of the same account lacks the revocations since. Friends return those of their shares, but nobody does for a link. */
-async function repeatRevocations(from: MergeSide, into: MergeSide): Promise<void> {
-  const { did } = from.account
-  for (const { key: share, value: later } of await from.context.records(did).all(shares)) {
-    const restored = await into.context.records(did).get(shares, share)
-    if (!restored?.snapshot) continue
-    if (!later.snapshot) await into.call('shares.revoke', { share })
-    else if (restored.policy.link && (!later.policy.link || later.linkKey !== restored.linkKey))
-      await into.call('shares.edit', { share, policy: { link: false } })
-  }
-}
-
 /** Resolves once the import is queued, which outlives the node. */
 export async function mergeLibraries(from: MergeSide, into: MergeSide): Promise<void> {
   const { account, library, context } = from
+  if (account.did === into.account.did) await repeatRestrictions(from, into)
   const [groups, ownGroups] = [await from.groupsOf(account.id), await into.groupsOf(into.account.id)]
   // If damage hides what the rules were, nothing counts as open.
   const { open } = (await from.scopeOf(account.did, {})().catch(ignoreErrors())) ?? {}
   const ownRow = (id: Uint8Array) =>
     findRow(into.context.reader, into.account.id, conversationHash(into.context.keysOf(into.account.id), id))
-  if (account.did === into.account.did) await repeatRevocations(from, into)
   const chosen: number[] = []
   const closed = new Map<number, string>()
   const removed: string[] = []

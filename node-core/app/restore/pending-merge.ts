@@ -27,7 +27,7 @@ export async function runPendingMerge(node: VivimNode, folder: string, keychain:
       await problems.report(did, { kind: 'merge-failed', subject: folder, cause: toProblem(error).code })
       return `The previous library in ${folder} could not be merged.`
     }
-    outcome = `The previous library in ${folder} does not open, so nothing was taken from it. Check what you made private since the backup.`
+    outcome = `The previous library in ${folder} does not open, so nothing was taken from it. Check what you made private, whom you blocked and what you hid in shares since the backup.`
   }
   await problems.clear(did, 'merge-failed')
   await endMerge(config.dataDirectory)

@@ -28,7 +28,7 @@ export async function restoreServer(
   const backup = chainSource(chain, { signal })
   await restoreFrom(backup, dataDirectory, async (directory) => {
     await using storage = await openSqliteStorage({ directory, migrations: parts.migrations })
-    await resetMachineState(storage, parts.random, backup.created, true)
+    await resetMachineState(storage, parts.random, backup.created)
     await beginJoinInBackup({ ...parts, storage }, details, keys, backupKey)
     // The owner's computer sends the revocations that the backup lacks. Nobody can do that for the other accounts.
     const sql = `UPDATE restored SET links = ${restoredLinkStates.checked} WHERE account = (SELECT min(id) FROM account)`

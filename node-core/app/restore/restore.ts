@@ -21,7 +21,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
-import { markLinksUncheckedQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { closeLinksQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
 import { tableFates } from '../../util/define-migration.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
 import { unpackAccount } from './restore-account.ts'
@@ -31,8 +31,6 @@ export interface RestoreDeps extends RecoverDeps {
   phrase: string
   onProgress?: BackupProgress
   signal?: AbortSignal
-  /** The links in the backup stay closed until the user has checked them. Otherwise they are only listed as a problem. */
-  closesLinks?: boolean
 }
 export interface Restored {
   /** The account matching the phrase. This node is now a new device of it. */
@@ -56,7 +54,7 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
   await using backup = await openSource(path, parts)
   const { accounts, created, isAccountBackup } = backup
   const { did: account } = await restoreFrom(backup, parts.dataDirectory, (stage) =>
-    recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random, created, parts.closesLinks)),
+    recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random, created)),
   )
   return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size, isAccountBackup }
 }
@@ -131,15 +129,9 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 }
 
 /** Resets state that must not survive a restore: the device, sync cursors, and the tables that declare so. */
-export async function resetMachineState(
-  storage: Transactor,
-  random: RandomBytes,
-  created: number,
-  closesLinks = false,
-): Promise<void> {
+export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
-    for (const { sql, parameters } of [...markRestoredQueries(created), markLinksUncheckedQuery(closesLinks)])
-      await tx.run(sql, parameters)
+    for (const { sql, parameters } of [...markRestoredQueries(created), closeLinksQuery]) await tx.run(sql, parameters)
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)

@@ -16,15 +16,26 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { UpgradeCopy } from '../../adapters/storage-sqlite/upgrade-copies.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import { markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { closeLinksQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
 import { tableFates } from '../../util/define-migration.ts'
 import { migrations } from '../migrations.ts'
 
 /** The schema that added the table in which a restore is noted. */
 const RESTORES_SINCE = 18
+/** The schema whose release can keep restored links closed. */
+const CLOSED_LINKS_SINCE = 28
 
-/** Returns the path at which the newer database is kept. Errors: `conflict`, `store-locked`, `storage-full`, `storage-corrupt`. */
-export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<string> {
+interface RolledBack {
+  /** The path of the newer database. */
+  kept: string
+  /** False if the earlier release cannot keep links closed. */
+  closesLinks: boolean
+  /** The devices that were revoked after the upgrade. The earlier release cannot refuse them until they are revoked again. */
+  revokedDevices: string[]
+}
+
+/** Errors: `conflict`, `store-locked`, `storage-full`, `storage-corrupt`. */
+export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<RolledBack> {
   const { store, backups, rolledBack } = storeFiles(directory)
   const stage = join(backups, 'rolling-back')
   const lock = await lockDirectory(directory)
@@ -34,6 +45,7 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await makePrivateDirectory(stage)
     await copyStore(copy.path, storeFiles(stage).store)
     await markAsRestored(stage, copy, random)
+    const revokedDevices = [...revokedIn(directory).difference(revokedIn(stage))]
     const kept = await unusedPath(join(backups, `store-after-v${copy.version}`))
     await copyStore(store, kept)
     // Keeps agents and the service from upgrading it again.
@@ -42,10 +54,19 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await rename(storeFiles(stage).store, store)
     await syncFolder(directory)
     await removeStore(copy.path)
-    return kept
+    return { kept, closesLinks: copy.version > CLOSED_LINKS_SINCE, revokedDevices }
   } finally {
     await rm(stage, { recursive: true, force: true })
     await lock.release(true)
+  }
+}
+
+function revokedIn(directory: string): Set<string> {
+  const connection = openReadOnly(storeFiles(directory).store, directory)
+  try {
+    return new Set(connection.all<{ did: string }>('SELECT did FROM device WHERE cut IS NOT NULL').map(({ did }) => did))
+  } finally {
+    connection.close()
   }
 }
 
@@ -70,11 +91,12 @@ function assertUpgraded(directory: string): void {
   }
 }
 
-/** Contacts are asked for what happened since, and no session or token that was revoked meanwhile works again. */
+/** Contacts are asked for what happened since, and no session, token or link that was revoked meanwhile works again. */
 async function markAsRestored(directory: string, { version, created }: UpgradeCopy, random: RandomBytes): Promise<void> {
   await using storage = await openSqliteStorage({ directory, migrations: migrations.filter((step) => step.version < version) })
   await storage.transaction(async (tx) => {
     if (version > RESTORES_SINCE) for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
+    if (version > CLOSED_LINKS_SINCE) await tx.run(closeLinksQuery.sql, closeLinksQuery.parameters)
     // A new epoch makes the account's other devices compare their whole logs again.
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account'))
       await tx.run('UPDATE account SET epoch = ? WHERE id = ?', [random(16), id])

@@ -8,14 +8,7 @@ import type { AccountKeys } from '../../ports/sealer.ts'
 import type { SourceRule } from '../source-rule.ts'
 import type { SubjectRule } from '../subjects.ts'
 import type { MergeRule } from './merge.ts'
-
-/**
- * Only restrictions are repeated. Grants, keys, member lists and the outbox never are.
- * - `false`: the backup's records stay as they are.
- * - `'merged'`: each record of the replaced store is added, or combined with the backup's by the rule in `merge`.
- * - `'deletions'`: a record that the replaced store lacks is deleted.
- */
-export type RepeatRule = false | 'merged' | 'deletions'
+import type { RepeatRule } from './repeat-rule.ts'
 
 export interface Collection<T> {
   /** Stored permanently, for example `circles.member`. */
@@ -40,7 +33,7 @@ export interface Collection<T> {
    */
   readonly deletionWins?: true
   /** What `vivim restore --merge` repeats of the changes that the account made after the backup. */
-  readonly repeated: RepeatRule
+  readonly repeated: RepeatRule<NoInfer<T>>
 }
 
 const declared: Collection<unknown>[] = []

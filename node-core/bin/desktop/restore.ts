@@ -35,7 +35,7 @@ export async function restoreLibrary(
     const { dataDirectory, deviceName: name, deviceKind: kind } = config
     const { keychain } = await context.keychain(config, wishes)
     await stageRestore(
-      { dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal, closesLinks: true },
+      { dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal },
       backup,
       merge,
     )

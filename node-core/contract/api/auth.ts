@@ -106,7 +106,7 @@ export const auth = defineMethods({
       address: z.ipv4().optional().describe('The IP address to which a browser’s copy of the app is tied.'),
     }),
     output: deviceToken.extend({ host }),
-    errors: ['unauthenticated', 'device-revoked', 'device-forked'],
+    errors: ['unauthenticated', 'device-revoked', 'device-forked', 'device-unconfirmed'],
   },
   'auth.refresh': {
     http: 'POST /api/v1/auth/refresh',

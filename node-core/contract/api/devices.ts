@@ -18,9 +18,10 @@ export const device = z
     expires: time.nullable(),
     forked: time.nullable().describe('When its key was reported as used in two places; null if never.'),
     state: z
-      .enum(['invited', 'active', 'expired', 'forked', 'revoked'])
+      .enum(['invited', 'active', 'expired', 'forked', 'revoked', 'unconfirmed', 'signed-out'])
       .describe(
-        'invited: it has not signed any events yet. expired, forked (key used in two places), revoked: it can no longer sign.',
+        'invited: it has not signed any events yet. expired, forked (key used in two places), revoked: it can no longer sign. ' +
+          'unconfirmed: a restore brought it back, so this node refuses it. signed-out: it has erased its key.',
       ),
     lastSeen: time.nullable().describe('When it last signed in or signed an event that is here.'),
     lastSynced: time.nullable().describe('When it was last fully in sync with this node; null if never.'),
@@ -100,6 +101,26 @@ export const devices = defineMethods({
     }),
     output: nothing,
     errors: ['not-found', 'conflict', 'keys-missing', 'forbidden', 'phrase-invalid', 'phrase-mismatch'],
+  },
+  'devices.confirm': {
+    http: 'POST /api/v1/devices/{device}/confirm',
+    summary: 'Accepts a device again that a restore brought back. Pairing it again does the same.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ device: did }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+  'devices.sign-out': {
+    http: 'POST /api/v1/devices/sign-out',
+    summary: 'Marks the calling phone or browser as signed out, and ends all its sessions. Its key can no longer sign in.',
+    kind: 'json',
+    callers: 'session',
+    reads: 'nothing',
+    input: z.strictObject({}),
+    output: nothing,
+    errors: [],
   },
   'devices.rename': {
     http: 'PATCH /api/v1/devices/{device}',

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
-import { defineCollection } from '../../base/records/index.ts'
+import { type Collection, defineCollection } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'
 import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
@@ -37,14 +37,18 @@ const schema = z.object({
   welcomed: z.boolean(),
 })
 type Issued = z.infer<typeof schema>
-const issued = defineCollection<Issued>({
+const issued: Collection<Issued> = defineCollection<Issued>({
   name: 'invites.issued',
   source: 'none',
   subject: { account: 'any', shares: 'any' },
   schema,
   sort: ({ created }) => created,
   merge: (older, newer) => (older.usedBy || (older.revoked && !newer.usedBy) ? older : newer),
-  repeated: false,
+  async repeated(batch, id, { revoked }) {
+    const restored = await batch.get(issued, id)
+    if (revoked && restored && !restored.revoked && !restored.usedBy) batch.put(issued, id, { ...restored, revoked })
+    return undefined
+  },
 })
 /** A phone has asked with the invite, but has not sent its key yet. */
 const isPhoneJoining = ({ usedBy, welcomed }: Issued): boolean => isPhoneFriend(usedBy ?? '') && !welcomed

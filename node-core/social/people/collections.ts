@@ -1,6 +1,6 @@
 /** The people feature's records. Each relation is its own collection, so a concurrent follow cannot overwrite a block. */
 import { z } from 'zod'
-import { both, byField, defineCollection, either, lastWriter } from '../../base/records/index.ts'
+import { both, byField, type Collection, defineCollection, either, lastWriter } from '../../base/records/index.ts'
 import { blobId, time } from '../../contract/api/fields.ts'
 import { remoteProfile } from './messages.ts'
 import type { OwnProfile } from './types.ts'
@@ -78,15 +78,20 @@ export const muted = defineCollection({
   subject: 'everything',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
-export const blocked = defineCollection({
+export const blocked: Collection<true> = defineCollection({
   name: 'people.blocked',
   source: 'none',
   subject: 'everything',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  async repeated(batch, who) {
+    if (await batch.get(blocked, who)) return undefined
+    batch.put(blocked, who, true)
+    // That also ends the follows.
+    return (call) => call('people.block', { who })
+  },
 })
 export const trusted = defineCollection({
   name: 'people.trusted',

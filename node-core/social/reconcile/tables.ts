@@ -1,6 +1,6 @@
 /** Tables of reconciliation. */
 
-import type { Query } from '../../ports/storage.ts'
+import type { Query, Reader } from '../../ports/storage.ts'
 import { defineMigration } from '../../util/define-migration.ts'
 
 export const reconcileMigration = defineMigration(
@@ -35,8 +35,8 @@ ALTER TABLE restored ADD COLUMN links INTEGER NOT NULL DEFAULT 0;
 `,
   {},
 )
-/** Whether the user has checked the links that a restore brought back, and if not, whether they open meanwhile. */
-export const restoredLinkStates = { checked: 0, open: 1, closed: 2 } as const
+/** The links that a restore brought back are closed until the user has checked them. Releases up to 0.9.0 also wrote 1, for unchecked. */
+export const restoredLinkStates = { checked: 0, closed: 2 } as const
 
 /** Marks every account of a store as restored from a backup made at `backup`, or with 0 as recovered from nothing. */
 export const markRestoredQueries = (backup: number): Query[] => [
@@ -44,7 +44,11 @@ export const markRestoredQueries = (backup: number): Query[] => [
   { sql: 'INSERT INTO restored (account, backup) SELECT id, ? FROM account', parameters: [backup] },
 ]
 /** Run this after `markRestoredQueries`. Needs schema 28 or later. */
-export const markLinksUncheckedQuery = (closesLinks: boolean): Query => ({
-  sql: 'UPDATE restored SET links = ?',
-  parameters: [restoredLinkStates[closesLinks ? 'closed' : 'open']],
-})
+export const closeLinksQuery: Query = { sql: 'UPDATE restored SET links = ?', parameters: [restoredLinkStates.closed] }
+
+/** The account's latest restore of a backup, if any. */
+export async function restoreOf(reader: Reader, account: number): Promise<{ backup: number; isChecked: boolean } | undefined> {
+  const sql = 'SELECT backup, links FROM restored WHERE account = ? AND backup > 0'
+  const row = await reader.get<{ backup: number; links: number }>(sql, [account])
+  return row && { backup: row.backup, isChecked: row.links === restoredLinkStates.checked }
+}

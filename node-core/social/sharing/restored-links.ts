@@ -2,36 +2,33 @@
 import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Output } from '../../contract/method.ts'
-import { restoredLinkStates } from '../reconcile/index.ts'
+import { restoredLinkStates, restoreOf } from '../reconcile/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { type StoredShare, shares, titleOf } from './store.ts'
 
-type Restore = { backup: number; links: number }
-
-const uncheckedRestore = ({ context }: SharingDeps, account: Did): Promise<Restore | undefined> =>
-  context.reader.get<Restore>(`SELECT backup, links FROM restored WHERE account = ? AND links <> ${restoredLinkStates.checked}`, [
-    context.accountOf(account).id,
-  ])
+/** When the restored backup was made, if the user has not checked its links yet. */
+async function uncheckedBackup({ context }: SharingDeps, account: Did): Promise<number | undefined> {
+  const restore = await restoreOf(context.reader, context.accountOf(account).id)
+  return restore?.isChecked === false ? restore.backup : undefined
+}
 
 /** Whether a share's link stays closed until the user has checked it. */
-export async function awaitsCheck(deps: SharingDeps, account: Did, { created }: StoredShare): Promise<boolean> {
-  const restore = await uncheckedRestore(deps, account)
-  return restore?.links === restoredLinkStates.closed && created <= restore.backup
-}
+export const awaitsCheck = async (deps: SharingDeps, account: Did, { created }: StoredShare): Promise<boolean> =>
+  created <= ((await uncheckedBackup(deps, account)) ?? 0)
 
 /** A link that is on a link host is listed too, because its key also opens the share on the node's own address. */
 export function restoredLinkHandlers(deps: SharingDeps): Handlers<typeof restoredLinks> {
   const { accountOf, changes, clock, problems, records, writer } = deps.context
 
   async function list(account: Did): Promise<Output<(typeof restoredLinks)['shares.restored-links']>> {
-    const restore = await uncheckedRestore(deps, account)
+    const backup = await uncheckedBackup(deps, account)
     const items = []
-    for (const { value: share } of restore ? await records(account).all(shares) : []) {
+    for (const { value: share } of backup ? await records(account).all(shares) : []) {
       const { id, created, snapshot, draft, policy } = share
       const isLive = snapshot && !draft && policy.link && (policy.expires ?? Infinity) > clock.now()
-      if (isLive && created <= (restore?.backup ?? 0)) items.push({ id, created, title: titleOf(share) ?? null })
+      if (isLive && created <= (backup ?? 0)) items.push({ id, created, title: titleOf(share) ?? null })
     }
-    return { items, next: null, closed: restore?.links === restoredLinkStates.closed }
+    return { items, next: null, closed: backup !== undefined }
   }
   problems.derive(async (account) =>
     (await list(account)).items.map(({ id, title }) => ({ kind: 'links-restored', subject: title ?? id })),

@@ -3,14 +3,16 @@
  * its bookkeeping conflicts only if two computers were the home node without knowing of each other.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { defineCollection, lastWriter } from '../../base/records/index.ts'
+import { type Collection, defineCollection, lastWriter } from '../../base/records/index.ts'
 import { blobId, count, did, time } from '../../contract/api/fields.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import { circleId, consentAnswer } from '../../contract/social/policy.ts'
 import { postId, type UnitEdits } from '../../contract/social/post.ts'
 import { shareRule } from './merge.ts'
 import { bytes, consentAskBody } from './messages.ts'
+import { withLaterRestrictions } from './repeat.ts'
 import { type Snapshot, type StoredShare, storedShare, type Unapplied } from './stored-share.ts'
 
 export type { Snapshot, StoredShare, Unapplied }
@@ -43,7 +45,7 @@ export const asRevoked = (share: StoredShare): StoredShare => ({
 
 export const quoteGroup = (post: string): string => `quote ${post}`
 
-export const shares = defineCollection<StoredShare>({
+export const shares: Collection<StoredShare> = defineCollection<StoredShare>({
   name: 'sharing.share',
   source: {
     conversations: conversationsIn,
@@ -62,7 +64,17 @@ export const shares = defineCollection<StoredShare>({
         ].flat()
       : [],
   merge: shareRule,
-  repeated: false,
+  async repeated(batch, share, later) {
+    const restored = await batch.get(shares, share)
+    if (!restored?.snapshot || isDeepStrictEqual(restored, later)) return undefined
+    const restricted = later.snapshot ? withLaterRestrictions(restored, later) : asRevoked(restored)
+    batch.put(shares, share, restricted)
+    if (!restored.draft) batch.put(dueShares, `${share} repeated`, { share, at: 0 })
+    // These also reach the share's invites and its link host.
+    if (!later.snapshot) return (call) => call('shares.revoke', { share })
+    if (restored.policy.link && !restricted.policy.link) return (call) => call('shares.edit', { share, policy: { link: false } })
+    return undefined
+  },
 })
 
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */

@@ -11,7 +11,7 @@ const redactedWords = defineCollection<string[]>({
   subject: 'account',
   schema: z.array(z.string()),
   merge: (older, newer) => [...new Set([...older, ...newer])],
-  repeated: false,
+  repeated: 'merged',
 })
 
 export async function wordsOf({ context }: SharingDeps, account: Did): Promise<string[]> {
@@ -28,7 +28,7 @@ const hidingPersonal = defineCollection<boolean>({
   subject: 'account',
   schema: z.boolean(),
   merge: either,
-  repeated: false,
+  repeated: 'merged',
 })
 
 export const hidesPersonal = async ({ context }: SharingDeps, account: Did): Promise<boolean> =>

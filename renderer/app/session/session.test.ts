@@ -3,8 +3,8 @@ import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Fetch } from '../../client.ts'
 import { makeDeviceKeys, type PairedDevice } from '../../device/key.ts'
 import type { PendingPairing } from '../../device/pairing.ts'
-import { type StoredValue, storeInMemory } from '../../stored-value.ts'
-import { createSession } from './session.ts'
+import { storeInMemory } from '../../stored-value.ts'
+import { createSession, type SessionDeps } from './session.ts'
 import type { StoredSession } from './session-key.ts'
 
 const node = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK'
@@ -76,7 +76,7 @@ function server() {
 }
 
 /** A page with a browser of its own, as far as nothing is given. */
-const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device?: StoredValue<PairedDevice> } = {}) =>
+const pageOf = (fetch: Fetch, kept: Partial<SessionDeps> = {}) =>
   createSession({
     fetch,
     store: storeInMemory<StoredSession>(),
@@ -256,14 +256,35 @@ describe('the browser’s sign-in session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('stays signed in and throws “unavailable” when the user signs out while the node is unreachable', async () => {
+  it('is deleted from browser storage when the user signs out while the node is unreachable', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
     state.online = false
-    await expect(page.leave()).rejects.toMatchObject({ code: 'unavailable' })
-    expect(page.currentState).toEqual({ state: 'signed-in' })
-    expect(await store.load()).toBeDefined()
+    await page.leave()
+    expect([page.currentState, page.token(), await store.load()]).toEqual([
+      { state: 'signed-out', why: 'left' },
+      undefined,
+      undefined,
+    ])
+  })
+
+  it('ends in another tab, whose renewal was on its way, when the user signs out', async () => {
+    const { fetch } = server()
+    const store = storeInMemory<StoredSession>()
+    await pageOf(fetch, { store }).start({ link: secret })
+    const tabs = { postMessage() {}, onmessage: null }
+    const signsOutMeanwhile: Fetch = async (input, init) => {
+      const answer = await fetch(input, init)
+      if (isArmed && String(input).endsWith('/renew')) tabs.onmessage({ data: 'left' })
+      return answer
+    }
+    let isArmed = false
+    const other = pageOf(signsOutMeanwhile, { store, tabs })
+    await other.start()
+    isArmed = true
+    expect(await other.renew()).toBe(false)
+    expect([other.currentState, other.token()]).toEqual([{ state: 'signed-out', why: 'left' }, undefined])
   })
 })

@@ -3,7 +3,7 @@
  * A paired browser uses its device key instead. The access token is kept only in memory.
  */
 import { type AccessToken, auth } from '../../../node-core/contract/api/auth.ts'
-import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Capability, SessionId } from '../../../node-core/contract/method.ts'
 import { type Fetch, requestJson, type TokenProvider } from '../../client.ts'
@@ -11,14 +11,21 @@ import type { PairedDevice } from '../../device/key.ts'
 import type { PairingDeps, PendingPairing } from '../../device/pairing.ts'
 import { singleFlight } from '../../single-flight.ts'
 import type { StoredValue } from '../../stored-value.ts'
+import { unlessAborted } from '../../waiting.ts'
 import { makeKey, type StoredSession, signChallenge } from './session-key.ts'
 
 /**
  * `no-session`: none stored. `link-invalid`: link used or expired. `ended`: ended by the node. `left`: user signed out.
+ * `left-offline`: so did a device, but its node was not told. `unconfirmed`: a restored node refuses the device.
  * `revoked`: device permanently revoked. `forgotten`: user discarded the key to pair again.
  * `other-node`: a different node responded. `forked`: the key was used in two places and must be replaced.
  */
-export type SignOutReason = 'no-session' | 'link-invalid' | 'ended' | 'left' | 'revoked' | 'forgotten' | 'other-node' | 'forked'
+export type SignOutReason = 'no-session' | 'link-invalid' | 'ended' | 'other-node' | 'forked' | 'unconfirmed' | ErasingReason
+
+/** After these, the browser has no key, and must keep nothing of the account. */
+const erasingReasons = ['left', 'left-offline', 'revoked', 'forgotten'] as const
+type ErasingReason = (typeof erasingReasons)[number]
+export const isErasing = (why: unknown): why is ErasingReason => erasingReasons.some((one) => one === why)
 
 export type SessionState =
   | { state: 'starting' }
@@ -49,7 +56,7 @@ export interface Session extends TokenProvider {
   paired(): Promise<void>
   /** Deletes this browser's device key. */
   forget(): Promise<void>
-  /** Signs out and deletes the key. If the node is unreachable, throws and stays signed in. */
+  /** Signs out every tab and deletes the key, whether or not the node can be told. */
   leave(): Promise<void>
 }
 
@@ -66,12 +73,16 @@ export interface SessionDeps {
   pending: StoredValue<PendingPairing>
   /** Name shown in the session list. */
   name: string
+  /** Reaches the browser's other tabs. */
+  tabs?: Pick<BroadcastChannel, 'postMessage' | 'onmessage'>
 }
 
 /** A request to a sleeping computer hangs. After this long, other requests no longer wait for it. */
 const SIGN_IN_PATIENCE_MS = 3000
+/** How long signing out waits for the node. */
+const SIGN_OUT_PATIENCE_MS = 5000
 
-export function createSession({ fetch, store, device, pending, name }: SessionDeps): Session {
+export function createSession({ fetch, store, device, pending, name, tabs }: SessionDeps): Session {
   let currentState: SessionState = { state: 'starting' }
   let token: string | undefined
   let id: SessionId | undefined
@@ -79,6 +90,8 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   let unused: string | undefined
   let may: readonly Capability[] = []
   let own: Did | undefined
+  /** From signing out until the next `start`. No answer that is still on its way may sign the tab in again. */
+  let hasLeft = false
   let signingIn: Promise<unknown> = Promise.resolve()
   const listeners = new Set<() => void>()
   const become = (next: SessionState) => {
@@ -90,6 +103,27 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   const end = (why: SignOutReason) => {
     if (currentState.state !== 'pairing') become({ state: 'signed-out', why })
   }
+  const dropTokens = () => {
+    token = undefined
+    refreshToken = undefined
+    own = undefined
+  }
+  /** Call it once the keys are deleted. */
+  const endEveryTab = (why: ErasingReason) => {
+    dropTokens()
+    tabs?.postMessage(why)
+    become({ state: 'signed-out', why })
+  }
+  if (tabs)
+    tabs.onmessage = ({ data: why }) => {
+      // The node tells a device that has signed out that it is revoked.
+      if (!isErasing(why) || (hasLeft && why === 'revoked')) return
+      hasLeft = true
+      // A tab that was opened with a link of its own has another session.
+      if (token && !own) requestJson(fetch, auth['auth.end'], {}, token).catch(() => {})
+      dropTokens()
+      end(why)
+    }
 
   const exchange = async (secret: string): Promise<void> => {
     const { key, publicKey } = await makeKey()
@@ -113,10 +147,11 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       refreshToken = answer?.refreshToken
       may = answer?.capabilities ?? []
       own = answer?.device
-      if (!answer) end('other-node')
+      if (!answer && !hasLeft) end('other-node')
       return answer !== undefined
     } catch (error) {
-      if (!isVivimError(error, 'device-revoked', 'device-forked', 'unauthenticated')) throw error
+      if (!isVivimError(error, 'device-revoked', 'device-forked', 'device-unconfirmed', 'unauthenticated')) throw error
+      if (hasLeft) return false
       // Paired again in the meantime, so the error concerns the old key.
       if ((await device.load())?.did !== kept.did) return await proveDevice(signal)
       token = undefined
@@ -124,8 +159,9 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       // A node restored from backup may not know the device. Delete the key only on explicit revocation.
       if (error.code === 'device-revoked') {
         await device.clear()
-        become({ state: 'signed-out', why: 'revoked' })
+        endEveryTab('revoked')
       }
+      if (error.code === 'device-unconfirmed') end('unconfirmed')
       if (error.code === 'device-forked') {
         await device.save({ ...kept, forked: true })
         end('forked')
@@ -155,8 +191,25 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
   const prove = async (signal?: AbortSignal): Promise<boolean> => (await proveDevice(signal)) ?? (await proveSession(signal))
   // Concurrent rejected requests share one renewal.
   const proveOnce = singleFlight(prove)
+  const unlessLeft = (isProven: boolean): boolean => {
+    if (hasLeft && currentState.state === 'signed-out') dropTokens()
+    return isProven && !hasLeft
+  }
+
+  /** Returns whether the node has ended this browser's sessions. */
+  async function tellNode(isDevice: boolean, signal: AbortSignal): Promise<boolean> {
+    if (token && !own)
+      await requestJson(fetch, auth['auth.end'], {}, token, signal).catch(ignoreErrors('unauthenticated', 'session-expired'))
+    if (!(await proveOnce(signal))) return false
+    const method = isDevice
+      ? (await import('../../../node-core/contract/api/devices.ts')).devices['devices.sign-out']
+      : auth['auth.end']
+    await requestJson(fetch, method, {}, token, signal)
+    return true
+  }
 
   const start = async (entry?: UrlSecret): Promise<void> => {
+    hasLeft = false
     if (entry && 'pair' in entry) return become({ state: 'pairing', secret: entry.pair })
     unused = entry?.link ?? unused
     // Background retries keep the offline screen in place.
@@ -165,10 +218,11 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
       if (unused === undefined && (await pending.load())) return become({ state: 'pairing', secret: undefined })
       const link = unused === undefined ? 'none' : (await accepted(exchange(unused))) ? 'accepted' : 'refused'
       unused = undefined
-      if (link === 'accepted' || (await prove())) become({ state: 'signed-in' })
+      if (unlessLeft(link === 'accepted' || (await prove()))) become({ state: 'signed-in' })
       else if (currentState.state !== 'signed-out')
         become({ state: 'signed-out', why: link === 'refused' ? 'link-invalid' : 'no-session' })
     } catch (error) {
+      if (hasLeft) return
       if (isVivimError(error, 'unavailable')) become({ state: 'offline' })
       else become({ state: 'failed', error: error instanceof Error ? error : new Error(String(error)) })
     }
@@ -211,8 +265,8 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     },
     token: () => token,
     async renew(signal) {
-      const renewed = await proveOnce(signal)
-      if (!renewed && currentState.state !== 'signed-out') end('ended')
+      const renewed = !hasLeft && unlessLeft(await proveOnce(signal))
+      if (!renewed && !hasLeft && currentState.state !== 'signed-out') end('ended')
       // The node is reachable again.
       if (renewed && currentState.state === 'offline') become({ state: 'signed-in' })
       return renewed
@@ -220,22 +274,17 @@ export function createSession({ fetch, store, device, pending, name }: SessionDe
     async forget() {
       await device.clear()
       await pending.clear()
-      become({ state: 'signed-out', why: 'forgotten' })
+      endEveryTab('forgotten')
     },
     async leave() {
-      const end = () => requestJson(fetch, auth['auth.end'], {}, token)
-      try {
-        await end()
-      } catch (error) {
-        if (!isVivimError(error, 'unauthenticated', 'session-expired')) throw error
-        // The token may just have expired. If renewal fails, the session has already ended.
-        if (await prove()) await end()
-      }
-      token = undefined
-      refreshToken = undefined
-      await device.clear()
-      await store.clear()
-      become({ state: 'signed-out', why: 'left' })
+      hasLeft = true
+      // First, because the node is about to end their sessions, and they would sign in again.
+      tabs?.postMessage('left')
+      const isDevice = (await device.load()) !== undefined
+      const signal = AbortSignal.timeout(SIGN_OUT_PATIENCE_MS)
+      const isTold = await unlessAborted(tellNode(isDevice, signal), signal).catch(() => false)
+      await Promise.all([device.clear(), store.clear(), pending.clear()])
+      endEveryTab(isDevice && !isTold ? 'left-offline' : 'left')
     },
   }
 }

@@ -38,6 +38,10 @@ it('omits this device and revoked, expired or forked devices from the new-device
   expect(reported([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
+it('omits the devices of a restored backup from the new-device alert, but not one that was added later', () => {
+  expect(reported([device(1), device(2, { kind: 'phone' }), device(3, { current: true }), device(4)], '')).toEqual([didOf(4)])
+})
+
 it('limits the list of already seen devices to 100, and drops devices from the list once they leave the account', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]

@@ -7,11 +7,15 @@ const keySuffix = (did: Did): string => did.slice(-16)
 /** Above any realistic device count. Devices over the limit are reported again, never hidden. */
 const maxKnownDevices = 100
 
-/** Authorized devices missing from `known`, excluding the computer that added this node, this browser (`own`) and those before it in the log. */
+/**
+ * Authorized devices missing from `known`, excluding the computer that added this node, this browser (`own`) and those before it in
+ * the log. If no computer added this node, the devices before it came with its backup.
+ */
 export function unknownDevices(devices: readonly Device[], known: string, own: Did | undefined): Device[] {
   const granter = devices.find(({ current }) => current)?.granter
+  const wasAdded = devices.some(({ did }) => did === granter)
   return devices
-    .slice(devices.findIndex(({ did, current }) => did === own && !current) + 1)
+    .slice(devices.findLastIndex(({ did, current }) => (current ? !wasAdded : did === own)) + 1)
     .filter(
       ({ did, current, state }) =>
         !current && did !== granter && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),

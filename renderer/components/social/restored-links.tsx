@@ -17,7 +17,7 @@ export function RestoredLinks() {
   if (!data?.items.length) return null
   return (
     <PageSection title={text('restore.links')}>
-      <p>{text(data.closed ? 'restore.links.closed' : 'restore.links.open')}</p>
+      <p>{text('restore.links.closed')}</p>
       {data.items.map(({ id, title }) => (
         <div key={id} className={css.row}>
           <ActionButton

@@ -26,7 +26,8 @@ export function SignedOut({ why, pair }: Props) {
   const [chosen, setChosen] = useState<'hosted' | 'other'>()
   const { lost } = useOfflineState()
   const [{ held }] = usePreference()
-  const concernsDevice = held || lost.length > 0 || ['other-node', 'forked', 'revoked', 'link-invalid'].includes(why)
+  const concernsDevice =
+    held || lost.length > 0 || ['other-node', 'forked', 'unconfirmed', 'revoked', 'link-invalid'].includes(why)
   // A home server becomes another node only by a restore. Its members have no computer to pair with.
   const isRestored = why === 'other-node' && isHomeServer === true
   const shown = chosen ?? (concernsDevice && !isRestored && code === undefined ? 'other' : 'hosted')
@@ -44,13 +45,13 @@ export function SignedOut({ why, pair }: Props) {
 /** Says why there is no session, and how to get a link. */
 function WithoutSession({ why: reason, pair, showHosted }: Props & { showHosted: (() => void) | undefined }) {
   const text = useText()
-  const [{ held }] = usePreference()
+  const [{ held, signedOut }] = usePreference()
   // Preferences record a cache but the credentials are gone, so the browser evicted them.
-  const why = reason === 'no-session' && held ? 'dropped' : reason
+  const why = reason !== 'no-session' ? reason : held ? 'dropped' : (signedOut ?? reason)
   const { figures } = useOfflineState()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   // This was a paired device that may have local data, so suggest pairing again.
-  const again = why === 'other-node' || why === 'forked' || why === 'dropped'
+  const again = why === 'other-node' || why === 'forked' || why === 'unconfirmed' || why === 'dropped'
   // A copied link to a post opens in the browser, also for someone who uses only the desktop app.
   const post = /^\/post\/([a-z2-7]{26})$/.exec(location.pathname)?.[1]
   return (

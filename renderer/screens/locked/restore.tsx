@@ -62,6 +62,7 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
           <h1>{text(state.holds ? 'restore.done' : 'restore.done.empty')}</h1>
           <p>{text(state.holds ? 'restore.done.text' : 'restore.done.empty.text')}</p>
           <p>{text('restore.done.settings')}</p>
+          {state.holds && <p>{text('restore.done.missing')}</p>}
           {state.holds && <p>{text('restore.done.phones')}</p>}
           <HelpText>
             {text('restore.done.aside')} <bdi dir="ltr">{state.aside}</bdi>

@@ -25,6 +25,8 @@ function Settings({ connection }: { connection: Connection }) {
     if (addresses?.length) void dialableHere(addresses).then(({ length }) => setCanDial(length > 0))
   }, [addresses])
   if (!device) return null
+  const isHttps = location.protocol === 'https:'
+  const ownRoute = device.encrypted ? (isHttps ? 'encrypted' : 'http-encrypted') : isHttps ? 'https' : 'http'
   const encrypt = async (call: Call, encrypted: boolean) => {
     if (encrypted && (await offeredInstance(connection.fetch)) !== device.instance)
       throw new InputError(text('connection.encrypt.unsupported'))
@@ -35,9 +37,7 @@ function Settings({ connection }: { connection: Connection }) {
   return (
     <PageSection title={text('connection.title')}>
       <Facts>
-        <Fact name={text('connection.route')}>
-          {text(`connection.route.${route === 'https' && device.encrypted ? 'encrypted' : route}`)}
-        </Fact>
+        <Fact name={text('connection.route')}>{text(`connection.route.${route === 'https' ? ownRoute : route}`)}</Fact>
         {device.addresses && device.addresses.length > 0 && (
           <Fact name={text('connection.addresses')} more={text('connection.addresses.more')}>
             <bdi dir="ltr">{device.addresses.map((address) => new URL(address).host).join(', ')}</bdi>

@@ -26,10 +26,20 @@ export default function FinishRestore() {
       offered.includes(did) || (!current && state === 'active' && (kind === 'desktop' || kind === 'server')),
   )
   if (computers && computers.length > offered.length) setOffered(computers.map(({ did }) => did))
+  const phones = devices?.filter(({ state }) => state === 'unconfirmed')
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
       <PageHead title={text('restore.finish')} />
       <RestoredLinks />
+      {phones?.[0] && (
+        <PageSection title={text('restore.finish.phones')}>
+          <Entries>
+            {phones.map((device) => (
+              <DeviceEntry key={device.did} device={device} own={false} may />
+            ))}
+          </Entries>
+        </PageSection>
+      )}
       <PageSection title={text('settings.backup.own')}>
         <BackupFolder />
       </PageSection>

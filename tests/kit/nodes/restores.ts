@@ -17,14 +17,16 @@ import type { SocialNode } from './social-node.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'new laptop', kind: 'server' } } as const
 
-export async function backUp(node: SocialNode) {
+/** A node that was restored no longer has its phrase, so give it `known`. */
+export async function backUp(node: SocialNode, known?: string) {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
-  const { phrase } = await node.call('account.phrase', {})
+  const phrase = known ?? (await node.call('account.phrase', {})).phrase
   const { path } = await node.call('backups.create', { path: folder })
   return {
-    restore: ({ closesLinks = false } = {}) =>
+    phrase,
+    restore: (name: string = machine.device.name) =>
       node.replaceStore((dataDirectory, keychain) =>
-        restoreBackup(path, { ...machine, dataDirectory, keychain, phrase, closesLinks }),
+        restoreBackup(path, { ...machine, device: { ...machine.device, name }, dataDirectory, keychain, phrase }),
       ),
     /** As `restore --merge` does. */
     async merge(): Promise<void> {

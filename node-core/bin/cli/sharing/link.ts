@@ -82,11 +82,11 @@ export const guestReplyLines = ({ by, name, time, quote, text }: GuestReply): st
   ...indented(text),
 ]
 
-export function restoredLinkLines({ items, closed }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
+export function restoredLinkLines({ items }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
   if (items.length === 0) return ['No restored link waits for a check.']
   return [
-    `The backup does not know which of these links you revoked later. This node ${closed ? 'does not serve them yet' : 'serves them again'}:`,
+    'The backup does not know which of these links you revoked later, so this node does not serve them yet:',
     ...items.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
-    'Close one with “vivim share revoke ID”. Then keep the others with “vivim share restored --keep”.',
+    'Close one with “vivim share revoke ID”. Then open the others with “vivim share restored --keep”.',
   ]
 }

@@ -43,7 +43,7 @@ const list = command({
         const seen = lastSeen === null ? 'never seen' : `seen ${formatDateTime(lastSeen)}`
         const synced = lastSynced === null ? '' : `  synced ${formatDateTime(lastSynced)}`
         terminal.print(
-          `${did}  ${state.padEnd(8)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}${needsUpdate ? '  (needs an update to read newer changes)' : ''}${needsAuthorization ? '  (added by a revoked device: authorize or revoke it)' : ''}`,
+          `${did}  ${state.padEnd(11)}  ${seen}${synced}  ${oneLine(name)}${current ? '  (this node)' : ''}${needsUpdate ? '  (needs an update to read newer changes)' : ''}${needsAuthorization ? '  (added by a revoked device: authorize or revoke it)' : ''}`,
         )
       }
     return 0
@@ -196,6 +196,22 @@ const authorize = command({
   },
 })
 
+const confirm = command({
+  name: 'device confirm',
+  summary: 'accepts a device again that a restore brought back',
+  words: 'DEVICE',
+  least: 1,
+  examples: [['device confirm Phone', 'if you have not revoked it since the backup']],
+  more: 'A restored node has a new key, so a browser that was paired with this computer must also be paired again. That confirms it too.',
+  async run({ words: [text = ''], context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const { did } = findDevice((await node.call('devices.list', {}, signal)).items, text)
+    await node.call('devices.confirm', { device: did }, signal)
+    terminal.report({ did }, 'Confirmed.')
+    return 0
+  },
+})
+
 const rename = command({
   name: 'device rename',
   summary: 'renames a device',
@@ -215,4 +231,4 @@ const rename = command({
   },
 })
 
-export const deviceCommands = [list, revoke, changes, authorize, rename, ...serverCommands]
+export const deviceCommands = [list, revoke, changes, authorize, confirm, rename, ...serverCommands]

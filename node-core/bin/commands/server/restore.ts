@@ -10,7 +10,7 @@ import { BACKUP_FOLDER } from '../../../contract/api/backups.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
+import { bytes, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { agreesToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { restoredLinkLines } from '../../cli/sharing/link.ts'
@@ -61,15 +61,25 @@ export const restoreCommand = command({
         `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}).${start}`,
       )
     }
-    const { hasProfile, links } = await lookAtRestored(context, started, merges || setsUp)
+    const { hasProfile, links, phones } = await lookAtRestored(context, started, merges || setsUp)
     const remaining = remainingSteps(restored.others, setsUp)
+    const missing = missingNote(restored.created, merges)
     if (terminal.json) {
-      terminal.printJson({ ...restored, remaining, ...(links?.items[0] && { restoredLinks: links.items }) })
+      terminal.printJson({
+        ...restored,
+        remaining,
+        ...(links?.items[0] && { restoredLinks: links.items }),
+        ...(phones[0] && { unconfirmedDevices: phones.map(({ did }) => did) }),
+        missing,
+      })
       return 0
     }
+    terminal.say(missing)
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
     for (const line of links?.items[0] ? restoredLinkLines(links) : []) terminal.say(line)
-    if (!links) terminal.say('Links that you revoked after the backup open again. Check them with “vivim share restored”.')
+    if (!links) terminal.say('Links stay closed until you check them with “vivim share restored”.')
+    if (phones.length > 0) terminal.say(PHONES_REFUSED)
+    for (const { did, name } of phones) terminal.say(`  ${did}  ${oneLine(name)}`)
     terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')
     const folder = await backupFolderAt(source)
     const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
@@ -80,7 +90,7 @@ export const restoreCommand = command({
 })
 
 /**
- * Reads whether the restored store has a profile, and its restored links. Without `mustOpen`, it asks for no passphrase, and
+ * Reads whether the restored store has a profile, its restored links and the phones that it refuses. Without `mustOpen`, it asks for no passphrase, and
  * ignores a store that cannot be opened now.
  */
 async function lookAtRestored(context: Context, started: number, mustOpen: boolean) {
@@ -90,9 +100,10 @@ async function lookAtRestored(context: Context, started: number, mustOpen: boole
     return {
       hasProfile: !mustOpen || Boolean((await node.call('profile.get', {}, context.signal)).profile),
       links: await node.call('shares.restored-links', {}, context.signal),
+      phones: (await node.call('devices.list', {}, context.signal)).items.filter(({ state }) => state === 'unconfirmed'),
     }
   }
-  return (await (mustOpen ? look() : look().catch(ignoreErrors()))) ?? { hasProfile: true, links: undefined }
+  return (await (mustOpen ? look() : look().catch(ignoreErrors()))) ?? { hasProfile: true, links: undefined, phones: [] }
 }
 
 /** A store whose database is lost still has its files. */
@@ -147,11 +158,18 @@ async function restore(
   }
 }
 
+function missingNote(created: number, merges: boolean): string {
+  const lacks = `The backup lacks the blocks that you made and the words that you hid after ${formatDateTime(created)}.`
+  return `${lacks} ${merges ? 'A merge repeats those that this computer had for the same account.' : 'Repeat them before you share.'}`
+}
+
+const PHONES_REFUSED =
+  'This node refuses these devices, because you may have revoked them after the backup. Pair each again, or run “vivim device revoke DEVICE”:'
 const NOT_HOME =
   'This node sends nothing and serves no share links until it is the home node. If your earlier home node is gone, run: vivim home set'
 const SOCIAL_NOTES = [
   'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
-  'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
+  'Library changes, link shares and your own chat messages from after the backup do not come back from contacts.',
   'A friend on Delta Chat whom you removed after the backup is back. Check your friends and circles before you share.',
 ]
 

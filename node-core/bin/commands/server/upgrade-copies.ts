@@ -38,12 +38,19 @@ const rollBackCommand = command({
     }
     const { rollBack } = await import('../../../app/restore/roll-back.ts')
     const { systemRandom } = await import('../../../adapters/clock.ts')
-    const kept = await rollBack(dataDirectory, copy, systemRandom)
-    if (terminal.json) terminal.printJson({ created: copy.created, kept })
+    const { kept, closesLinks, revokedDevices } = await rollBack(dataDirectory, copy, systemRandom)
+    if (terminal.json) terminal.printJson({ created: copy.created, kept, revokedDevices })
     else {
       terminal.say(loss)
       terminal.say('Install the previous release now, because this one would upgrade the database again.')
       terminal.say('Agents and the service get no access until you run that release’s “vivim setup”.')
+      terminal.say(
+        closesLinks
+          ? 'Links on this node’s own address stay closed until you check them with “vivim share restored”.'
+          : 'That release serves the links that you revoked since. Revoke them again before you start its node.',
+      )
+      if (revokedDevices.length > 0) terminal.say('Before you start its node, revoke these devices again:')
+      for (const device of revokedDevices) terminal.say(`  vivim device revoke ${device}`)
       terminal.say(`The newer database is kept as ${kept}. Delete that file when you no longer need it.`)
     }
     return 0

@@ -18,7 +18,7 @@ export const restoredLinks = defineMethods({
     output: z.object({
       items: z.array(z.object({ id: postId, title: z.string().nullable(), created: time })),
       next: z.null(),
-      closed: z.boolean().describe('True if this node serves none of them until then, as after a restore in the app.'),
+      closed: z.boolean().describe('True until then: this node serves none of them.'),
     }),
   },
   'shares.keep-links': {

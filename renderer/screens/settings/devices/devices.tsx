@@ -12,6 +12,7 @@ import { useCapability, useSession } from '../../../app/session/session-context.
 import { withKnown } from '../../../app/shell/known-devices.ts'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { Field } from '../../../components/forms/fields.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
@@ -209,6 +210,13 @@ export function DeviceEntry(props: {
                 {text('devices.authorize')}
               </Button>
             )}
+            {state === 'unconfirmed' && (
+              <ActionButton
+                label={text('devices.restored.confirm')}
+                aria-label={text('devices.restored.confirm.name', { name })}
+                action={(call) => call(devices['devices.confirm'], { device: did })}
+              />
+            )}
             {state !== 'forked' && state !== 'revoked' && (
               <Button onClick={() => setAsking('rename')} aria-label={text('devices.rename.name', { name })}>
                 {text('devices.rename')}
@@ -241,6 +249,7 @@ export function DeviceEntry(props: {
         {text('devices.number')} <bdi dir="ltr">{fingerprint}</bdi>
       </EntryFact>
       {server && <ServerState server={server} may={may} restore={restore && (() => restore(server))} />}
+      {state === 'unconfirmed' && <EntryFact>{text('devices.restored.text')}</EntryFact>}
       {state === 'forked' && <EntryFact>{text('devices.forked.text')}</EntryFact>}
       {device.needsAuthorization && !server && <EntryFact>{text('devices.added.text')}</EntryFact>}
       {isVivimError(authorize.error, 'keys-missing') ? (
