@@ -1,6 +1,6 @@
 /** A chat's field and its message menu, as Ada sees them. The test plays Bo. */
 import { afterAll, expect, it, vi } from 'vitest'
-import { type AppOptions, fill, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { type AppOptions, done, fill, hides, navigate, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, soon, withChats } from '../kit/social/chats.ts'
 
@@ -107,7 +107,7 @@ it('restores an unsent message after a reload, but not one that was sent', async
   const stored = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
   await openAfter(bo, 'Any news?')
   await fill(field(), 'Half a sen')
-  await expect.poll(stored).toBe('Half a sen')
+  await expect.poll(stored).toContain('Half a sen')
   await openApp(ada, `/messages/${chat}`)
   expect((await field()).value).toBe('Half a sen')
   await say('A whole sentence')
@@ -119,12 +119,109 @@ it('keeps an unsent invite link in its field, but not on the node', async () => 
   const message = `Pass this on: ${await ada.invite()}`
   await openAfter(bo, 'May I bring Cy?')
   await fill(field(), 'Pass this on')
-  await expect.poll(stored).toBe('Pass this on')
+  await expect.poll(stored).toContain('Pass this on')
   await fill(field(), message)
   await expect.poll(stored).toBe('')
   expect((await field()).value).toBe(message)
   await user.keyboard('{Enter}')
   await bo.seesLast(chat, message)
+})
+
+const isSend = (route: string): boolean => /^POST .*\/messages$/.test(route)
+const loseAnswer: AppOptions = {
+  intercept: (route, send) => (isSend(route) ? send().then(() => Promise.reject(new TypeError())) : send()),
+}
+const storedDraft = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
+const filesOf = (count: number) =>
+  Array.from({ length: count }, (_, n) => new File([`file ${n}`], `file-${n}.txt`, { type: 'text/plain' }))
+const attach = (files: File[]) => user.upload(document.querySelector('main input[type=file][multiple]'), files)
+
+it('sends a message once if its answer is lost and it is sent again after a reload', async () => {
+  await openAfter(bo, 'Ready?', loseAnswer)
+  await say('Only once')
+  await shows('VIVIM is not responding')
+  await expect.poll(storedDraft).toMatch(/"text":"Only once".*"unsent":\[\]/)
+  await openApp(ada, `/messages/${chat}`)
+  await press('Send')
+  expect((await field()).value).toBe('')
+  expect((await ada.texts(chat)).slice(-2)).toEqual(['Ready?', 'Only once'])
+})
+
+it('keeps a failed message apart from the text that was typed since', async () => {
+  const typed = Promise.withResolvers<void>()
+  let fails = true
+  await openAfter(bo, 'And then?', {
+    intercept: (route, send) =>
+      fails && isSend(route) ? send().then(() => typed.promise.then(() => Promise.reject(new TypeError()))) : send(),
+  })
+  await say('First')
+  await fill(field(), 'Second')
+  typed.resolve()
+  await shows('Not confirmed as sentFirst')
+  fails = false
+  await press('Send again')
+  await hides('Not confirmed as sent')
+  expect((await field()).value).toBe('Second')
+  await say('Second')
+  expect((await bo.texts(chat)).slice(-3)).toEqual(['And then?', 'First', 'Second'])
+})
+
+it('says so if a message fails after the user has left, and keeps it', async () => {
+  const left = Promise.withResolvers<void>()
+  await openAfter(bo, 'Leaving?', {
+    intercept: (route, send) => (isSend(route) ? left.promise.then(() => Promise.reject(new TypeError())) : send()),
+  })
+  await fill(field(), 'On my way')
+  await press('Send')
+  history.pushState(null, '', '/help')
+  await screen.findByRole('heading', { name: 'Help', level: 1 })
+  left.resolve()
+  await shows('VIVIM is not responding')
+  await navigate(`/messages/${chat}`)
+  expect((await field()).value).toBe('On my way')
+  await fill(field(), '')
+  await expect.poll(storedDraft).toBe('')
+})
+
+it('restores the files and the target of an unsent message after a reload', async () => {
+  await openAfter(bo, 'Send the list')
+  const { id } = await lastAtBo()
+  await choose('Reply')
+  await attach(filesOf(1))
+  await fill(field(), 'Here it is')
+  await expect.poll(storedDraft).toMatch(/Here it is.*file-0.txt/)
+  expect(await storedDraft()).not.toContain('Send the list')
+  await openApp(ada, `/messages/${chat}`)
+  await press('Send')
+  await bo.seesLast(chat, 'Here it is')
+  expect(await lastAtBo()).toMatchObject({ reply: { id }, files: [{ name: 'file-0.txt' }] })
+})
+
+it('opens a draft that holds only words, as earlier releases stored it', async () => {
+  await expect.poll(storedDraft).toBe('')
+  await ada.call('drafts.set', { place: `chat ${chat}`, text: '{"just": "words"}' })
+  await openAfter(bo, 'Still there?')
+  await press('Send')
+  await bo.seesLast(chat, '{"just": "words"}')
+})
+
+it('names the files that are over the limit', async () => {
+  await openAfter(bo, 'All the files')
+  await attach(filesOf(12))
+  await done()
+  await shows('A message can have 10 files. Not attached: file-10.txt and file-11.txt')
+  await say('Ten of them')
+  expect((await lastAtBo()).files).toHaveLength(10)
+})
+
+it('keeps a pasted text that is too long, and gives the limit', async () => {
+  await openAfter(bo, 'Tell me all')
+  await fill(field(), 'word '.repeat(2400))
+  await press('Send')
+  await shows('Too long: the limit is 10,000 characters.')
+  expect((await field()).value).toHaveLength(12_000)
+  expect((await ada.texts(chat)).at(-1)).toBe('Tell me all')
+  await fill(field(), '')
 })
 
 const phrase = 'orbit walnut harbor velvet canyon ribbon lemon oyster puzzle timber saddle glove'

@@ -1,6 +1,6 @@
 /** The share dialog with a link host, and a link that is pasted. */
 import { afterAll, beforeEach, expect, it } from 'vitest'
-import { fill, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { done, fill, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { importTurns, version } from '../kit/exports/made-chats.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
@@ -173,6 +173,60 @@ it('shows a guest’s reply under the post', async () => {
   await openApp(ada, `/post/${id}`)
   await press('Look for replies')
   await shows(/GuestKim.*<img src=x>/)
+})
+
+it('sends an answer from the bar of a post that only has a link to its guests', async () => {
+  const { id, link } = await hosted()
+  await openApp(ada, `/post/${id}`)
+  await fill(screen.findByRole('textbox', { name: 'Your answer, for everyone with the link' }), 'Pier two')
+  await press('Send')
+  expect(await (await visit(link)).thread()).toMatchObject([{ by: 'author', text: 'Pier two' }])
+})
+
+it('keeps a reply from guests if the post has other readers, and says so', async () => {
+  const { id } = await ada.call('shares.create', { comment: 'Ferry', policy: { link: true, people: [bo.address] } })
+  const { link } = await ada.call('web-links.upload', { share: id })
+  await (await visit(link)).reply({ name: 'Kim', text: 'When?' })
+  await ada.call('web-links.check', { share: id })
+  await openApp(ada, `/post/${id}`)
+  await fill(screen.findByRole('textbox', { name: 'Your reply' }), 'Between us')
+  await shows('Guests do not see this reply.')
+  await press('Send')
+  expect(await (await visit(link)).thread()).toMatchObject([{ text: 'When?' }])
+})
+
+it.each(['refuses', 'hangs'])(
+  'warns that a link may still open if its host %s after a revocation from the post’s menu',
+  async (fault) => {
+    const { id } = await hosted()
+    const ended = Promise.withResolvers<void>()
+    if (fault === 'refuses') ended.resolve()
+    host.settings.fault = (operation, response) => operation === 'delete' && ended.promise.then(() => response.destroy())
+    await openApp(ada, `/post/${id}`)
+    await press('Post menu')
+    await press('Revoke')
+    await press('Revoke', await screen.findByRole('alertdialog'))
+    await shows('so the old link may still open')
+    expect(document.body.textContent).not.toContain('Post revoked.')
+    ended.resolve()
+    host.settings.fault = undefined
+    await ada.call('web-links.check', { share: id }).catch(() => {})
+  },
+)
+
+it('leaves the clipboard alone if the user has closed the dialog during the upload', async () => {
+  const closed = Promise.withResolvers<void>()
+  host.settings.fault = (operation) => operation === 'create' && closed.promise
+  await newPost('Anyone with the link')
+  await navigator.clipboard.writeText('mine')
+  const copy = screen.getByRole<HTMLButtonElement>('button', { name: 'Copy link' })
+  await expect.poll(() => copy.disabled).toBe(false)
+  await user.click(copy)
+  await shows('Making your link')
+  await user.keyboard('{Escape}')
+  closed.resolve()
+  await done()
+  expect([host.count('create'), await navigator.clipboard.readText()]).toEqual([1, 'mine'])
 })
 
 it('shows and counts a guest’s reply on the post’s card', async () => {

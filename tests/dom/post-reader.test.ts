@@ -9,7 +9,7 @@ import { defineCollection, lastWriter } from '../../node-core/base/records/index
 import type { InputOf } from '../../node-core/bin/client/client.ts'
 import { unitAtOffset } from '../../renderer/screens/reader/shared/units.ts'
 import { testFolder } from '../kit/cleanup.ts'
-import { fill, hides, loaded, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { done, fill, hides, loaded, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, follow, publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
@@ -36,6 +36,48 @@ it('moves a kept position with its unit when the author trims the post', async (
   const [first] = (await ada.call('conversations.units', { conversation: items[0] })).items
   await ada.call('shares.edit', { share: id, omit: [first.message] })
   await expect.poll(() => positionIn(id)).toEqual({ index: 2, above: 12 })
+})
+
+const replyField = () => screen.findByRole<HTMLTextAreaElement>('textbox', { name: 'Your reply' })
+async function draftReply(id: string): Promise<string> {
+  const stored = async () => (await bo.call('drafts.get', { place: `reply ${id}` })).text
+  await openApp(bo, `/post/${id}`)
+  await press('Quote a passage')
+  await fill(screen.findByRole('textbox', { name: 'Quoted passage' }), 'pulls the sea')
+  await fill(replyField(), 'How strongly?')
+  await expect.poll(stored).toContain('How strongly?')
+  return await stored()
+}
+
+it('restores an unsent reply with its passage, of which the draft holds only the position', async () => {
+  const id = await share()
+  expect(await draftReply(id)).not.toContain('pulls')
+  await openApp(bo, `/post/${id}`)
+  await press('Send')
+  const { replies } = await bo.call('feed.thread', { id, stored: true })
+  expect(replies).toMatchObject([{ text: 'How strongly?', passage: { text: 'pulls the sea' } }])
+})
+
+it('says so if the passage of an unsent reply is no longer in the post', async () => {
+  const id = await share()
+  await draftReply(id)
+  await ada.call('shares.edit', { share: id, redact: ['pulls the sea'] })
+  await settled(ada, bo)
+  await openApp(bo, `/post/${id}`)
+  await shows('The passage that you chose is no longer in the post.')
+  expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Send' }).disabled).toBe(true)
+})
+
+it('keeps what is typed while a reply is sent', async () => {
+  const typed = Promise.withResolvers<void>()
+  await openApp(bo, `/post/${await share()}`, {
+    intercept: (route, send) => (/^POST .*replies$/.test(route) ? typed.promise.then(send) : send()),
+  })
+  await fill(replyField(), 'First.')
+  await user.keyboard('{Enter} And more')
+  typed.resolve()
+  await done()
+  expect((await replyField()).value).toBe('And more')
 })
 
 it('leaves neither text nor a position when an open post is revoked', async () => {

@@ -6,7 +6,7 @@ let ada: SocialNode
 beforeAll(async () => {
   ada = await socialNode({ handle: 'ada' })
 })
-afterAll(() => ada.stop())
+afterAll(() => ada.close())
 
 const problem = (code: string, status: number) => Response.json({ code }, { status })
 const circleNames = async () => (await ada.call('circles.list', {})).items.map(({ name }) => name)

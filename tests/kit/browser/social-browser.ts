@@ -8,6 +8,7 @@ import { socketClient } from '../../../node-core/bin/client/socket.ts'
 import { changeSettings } from '../../../node-core/config/change-settings.ts'
 import { type Machine, warmMachine } from '../nodes/machine.ts'
 import { socketOf } from '../nodes/socket-path.ts'
+import { done } from './done.ts'
 import { goTo } from './navigate.ts'
 
 export async function socialUser(
@@ -44,7 +45,11 @@ export async function socialUser(
 }
 export type SocialUser = Awaited<ReturnType<typeof socialUser>>
 
-export const press = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).first().click()
+/** Clicks a button, and waits until its write is done. */
+export async function press(within: Page | Locator, name: string): Promise<void> {
+  await within.getByRole('button', { name, exact: true }).first().click()
+  await done('page' in within ? within.page() : within)
+}
 
 export async function chooseLink(dialog: Locator): Promise<void> {
   await dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()

@@ -51,23 +51,23 @@ export interface AppOptions {
 /** Types, clicks and presses keys. */
 export const user = userEvent.setup({ delay: null, pointerEventsCheck: 0 })
 
-let pending = { requests: 0 }
+let pending = { requests: 0, isIntercepted: false }
 
 /** Shows the app at `path` until the test ends. There is one window, so calling it again is like loading another page. */
 export async function openApp(
   node: Pick<SocialNode, 'url' | 'call'>,
   path = '/',
-  { capabilities, secret, bridge, preferences, intercept = (_route, send) => send() }: AppOptions = {},
+  { capabilities, secret, bridge, preferences, intercept }: AppOptions = {},
 ): Promise<void> {
   closeApp()
   onTestFinished(closeApp)
   dom.reconfigure({ url: node.url + path })
-  const own = { requests: 0 }
+  const own = { requests: 0, isIntercepted: intercept !== undefined }
   pending = own
   const request: Fetch = (target, init) => {
     own.requests++
     const send = () => maybeDelayed(() => fetch(new URL(String(target), node.url), init))
-    return intercept(`${init?.method ?? 'GET'} ${target}`, send).finally(() => {
+    return (intercept?.(`${init?.method ?? 'GET'} ${target}`, send) ?? send()).finally(() => {
       own.requests--
       // As in a browser, a page that was replaced gets no answer. Otherwise its code could navigate the next page.
       return pending === own ? undefined : new Promise(() => {})
@@ -140,7 +140,10 @@ export async function openSetting(node: Pick<SocialNode, 'url' | 'call'>, text: 
 }
 const pageShowing = new Map<string, string>()
 
-/** Waits for an enabled button or menu item with this name, and clicks the first. */
+/**
+ * Waits for an enabled button or menu item with this name, clicks the first, and waits until its write is done.
+ * A test that intercepts requests may hold the answer back, so it calls `done` itself.
+ */
 export async function press(name: string | RegExp, container: HTMLElement = document.body): Promise<void> {
   const control = await waitFor(() => {
     const roles = container.querySelector('[role=menu]:not([hidden])') ? ['menuitem', 'button'] : ['button']
@@ -151,6 +154,7 @@ export async function press(name: string | RegExp, container: HTMLElement = docu
     return enabled
   })
   await user.click(control)
+  if (!pending.isIntercepted) await done()
 }
 
 /** Replaces the text of a field in one step, which is much faster than typing it. */
