@@ -7,11 +7,13 @@ import { api } from '../../contract/api/index.ts'
 import type { agents, Continuation } from '../../contract/api/library/agents.ts'
 import type { Part } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { HistoryMessage } from '../../contract/library/history.ts'
 import type { Call, Handlers, Input } from '../../contract/method.ts'
 import type { Limits } from '../../contract/scope.ts'
-import { assistantFilter, ownText } from '../../library/redaction/index.ts'
+import { everyItem } from '../../library/conversations/index.ts'
+import { editsAmong, titleAsEdited } from '../../library/notes/index.ts'
+import { assistantFilter, filterEdited, ownText } from '../../library/redaction/index.ts'
 import { withoutRecalled } from '../../text/recalled.ts'
 import { type ApiCall, assertOwnComputer } from '../host.ts'
 import { findSession } from './find-session.ts'
@@ -37,20 +39,21 @@ export function continuingHandlers(
       // Saving checks the post's `save` permission.
       return await get((await call('feed.save', { id })).id)
     })
-    const messages: HistoryMessage[] = []
-    let cursor: Cursor | undefined
-    do {
-      const page = await call('conversations.messages', { conversation: found.id, leaf, cursor, limit: 200 })
-      // A saved post starts with a message that names its author.
-      const own = page.items.filter(({ key }) => !(found.extra?.['savedFrom'] && key === 'source'))
-      for (const { role, parts, hidden = false, folded = false } of own)
-        messages.push({ role, hidden, folded, parts: [...withoutRecalled(parts as Part[])] })
-      cursor = page.next ?? undefined
-    } while (cursor)
-    const unnamed = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ')
+    const edits = editsAmong(await everyItem((cursor) => call('notes.list', { target: found.id, cursor, limit: 200 })))
+    const all = await everyItem((cursor) => call('conversations.messages', { conversation: found.id, leaf, cursor, limit: 200 }))
+    // A saved post starts with a message that names its author.
+    const own = all
+      .filter(({ key }) => !(found.extra?.['savedFrom'] && key === 'source'))
+      .map(({ id, role, parts, hidden = false, folded = false }) => ({ id, role, hidden, folded, parts: parts as Part[] }))
+    const said = ({ parts, ...rest }: HistoryMessage): HistoryMessage => ({ ...rest, parts: [...withoutRecalled(parts)] })
+    const stored = own.map(said)
+    const edited = edits && own.map((message) => said(edits.apply(message.id, message)))
+    const given = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ') ? '' : (found.title ?? '')
     const filter = assistantFilter({ showSecrets })
-    const [title = ownText``] = await filter.excerpts([unnamed ? '' : (found.title ?? '')], async () => messages)
-    return continuationOf(found.id, title, await filter.messages(messages), budget, whole)
+    const named = edited ? titleAsEdited(given, stored, edited) : given
+    const [title = ownText``] = await filter.excerpts([named], async () => [...stored, ...(edited ?? [])])
+    const messages = edited ? await filterEdited(filter, stored, edited) : await filter.messages(stored)
+    return continuationOf(found.id, title, messages, budget, whole)
   }
 
   return {

@@ -31,6 +31,14 @@ const some = (names: readonly string[]): string =>
     ', ',
   )
 
+/** What was said about an agent's change in `unit`, as the user edited it. An edit can renumber the units of its message. */
+async function editedTexts(session: OpenSession, turn: UnitId, unit: UnitId) {
+  const isBeside = (a: UnitId, b: UnitId): boolean => splitUnitId(a).message === splitUnitId(b).message
+  const { asked = '', ended = '', events = [] } = (await session.turns()).turns.find((one) => isBeside(one.unit, turn)) ?? {}
+  const change = events.filter((event) => event.kind === 'edit').find((event) => isBeside(event.unit, unit))
+  return { asked, explanation: change?.why ?? '', ended }
+}
+
 /** For one call of a tool. */
 export function createSessionTools({ call, caller, sessions, now }: Deps, filter: AssistantFilter) {
   let readingMs = 0
@@ -125,7 +133,9 @@ export function createSessionTools({ call, caller, sessions, now }: Deps, filter
         BLAMED_TURNS,
       )) {
         const session = await sessions.open(caller, conversation)
-        const [texts] = await filtered(session, [{ asked: prompt, explanation, ended, path }])
+        const [texts] = await filtered(session, [
+          { ...(session.edits ? await editedTexts(session, turn, unit) : { asked: prompt, explanation, ended }), path },
+        ])
         const link = ownText`vivim://open/${conversation}/${unit}`
         const date = time ? { date: dayOf(time) } : {}
         items.push({ ...(await describe(session)), ...date, ...texts, lines: lines.length, turn, unit, link })

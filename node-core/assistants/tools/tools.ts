@@ -12,6 +12,7 @@ import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
+import { type Hit, hitAsEdited } from './edited-hits.ts'
 import { pageOfTexts } from './paging.ts'
 import { FOREIGN, meaningNoteOf, type ToolResult, type Tools } from './results.ts'
 import { createSessionTools, type SessionReads } from './session-tools.ts'
@@ -41,6 +42,7 @@ const ENDED_CHARACTERS = 240
 const MAX_NAMED_PROJECTS = 50
 /** Further hits only name the place of their fix. */
 const FIXES_PER_PAGE = 2
+const OTHER_PASSAGES = 10
 
 /** It is in every list and search, so it does not tell whether a web chat would have matched. */
 const WEB_CHATS_CLOSED = ownText`The user’s web chats are closed to you, and were not looked at. The user can open them in VIVIM’s Settings.`
@@ -79,7 +81,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       ...(await groupsOf(shown.account.id)).of(shown.row.id),
       extra: await session.extra(),
     }
-    const [given, name] = [found.title ?? '', found.projectName ?? found.project ?? '']
+    const [given, name] = [await session.title(), found.projectName ?? found.project ?? '']
     const check = async () => [
       ...(given ? await filter.excerpts([given], session.excerptSource) : [ownText``]),
       ...(name ? await filter.texts([name]) : [ownText``]),
@@ -148,7 +150,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
   /** `listed` has what can change without a new version, such as the project's name. */
   async function briefItemOf(session: OpenSession, listed: object): Promise<ToolResult> {
     const { account, row } = session.shown
-    const key = JSON.stringify([account.id, row.version, !access.showSecrets, listed])
+    const key = JSON.stringify([account.id, row.version, session.edits?.stamp, !access.showSecrets, listed])
     const kept = deps.briefItems.get(key)
     if (kept) return kept
     const item = await itemOf(session, { outcomesOnly: true })
@@ -167,23 +169,34 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
     ...createWritingTools(deps, access),
 
     async search({ query, conversation: within, limit, cursor, ...given }) {
+      const asked = { q: query, prefix: false, withoutSecrets: !access.showSecrets, ...(await filtersOf(given)) }
       const page = await call('search.find', {
-        q: query,
-        prefix: false,
+        ...asked,
         nearest: true,
         meaning: true,
         conversation: within,
         perConversation: !within,
-        withoutSecrets: !access.showSecrets,
         limit: limit ?? 5,
         cursor,
-        ...(await filtersOf(given)),
       })
+      /** A conversation whose best passage lost a word to an edit may have all the words in another. */
+      async function bestOf(session: OpenSession, hit: Hit): Promise<Hit | undefined> {
+        const best = await hitAsEdited(session, hit, query, filter)
+        if (best || within) return best
+        for (const other of (await call('search.find', { ...asked, conversation: session.shown.id, limit: OTHER_PASSAGES }))
+          .items) {
+          const next = await hitAsEdited(session, other, query, filter)
+          if (next) return next
+        }
+        return undefined
+      }
       const items: ToolResult[] = []
-      for (const { conversation, kind, message, unit, role, time, snippet, nearest, meaning, corrected: typos } of page.items) {
-        const session = conversation && (await open(conversation.id).catch(ignoreErrors('not-found')))
+      for (const found of page.items) {
+        const session = found.conversation && (await open(found.conversation.id).catch(ignoreErrors('not-found')))
         const about = session && (await describe(session).catch(ignoreErrors('not-found')))
-        if (conversation && !about) continue
+        const hit = session && about ? await bestOf(session, found) : found
+        if (!hit || (found.conversation && !about)) continue
+        const { conversation, kind, message, unit, role, time, snippet, nearest, meaning, corrected: typos } = hit
         const excerpts = session
           ? await excerptsOf(session, message, snippet.text)
           : { text: (await filter.texts([snippet.text]))[0] }
@@ -223,8 +236,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
       const path = await session.path((leaf as MessageId | undefined) ?? (start && messageOf(start)))
       const key = `${path.key}/${!access.showSecrets}`
-      const units =
-        transcripts.get(key) ?? (await transcriptOf(await path.messages(), filter, (await session.knownCredentials())?.positions))
+      const units = transcripts.get(key) ?? (await transcriptOf(session, path, filter))
       transcripts.set(key, units)
       const first = at ? Number(at) : start ? units.findIndex(({ unit }) => unit === start) : 0
       if (first < 0) throw new VivimError('not-found', 'start is not in this conversation.')

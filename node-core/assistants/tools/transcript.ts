@@ -6,9 +6,9 @@ import { MINUTE } from '../../contract/durations.ts'
 import { type UnitId, unitIdOf } from '../../contract/ids.ts'
 import { authorsOf, categoryOf } from '../../contract/library/authors.ts'
 import { describeDoubt } from '../../contract/library/document-doubt.ts'
-import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
-import { type AssistantFilter, type AssistantText, fromChecked } from '../../library/redaction/index.ts'
-import type { Position } from '../../text/found-credentials.ts'
+import { type OpenPath, type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
+import { type AssistantFilter, type AssistantText, filterEdited, fromChecked } from '../../library/redaction/index.ts'
+import type { OpenSession } from '../../library/sessions/index.ts'
 import { stepOf, stepsIn, type ToolUnit, toolUnitOf } from '../../text/tools/steps.ts'
 
 export interface TranscriptUnit<Text = AssistantText> {
@@ -68,7 +68,7 @@ function nameOf(part: Part | undefined): string | undefined {
   return part?.type === 'unknown' ? part.kind : part && 'name' in part ? part.name : undefined
 }
 
-/** The texts of a redacted part's units. If a credential spanned several, the first one gets the whole text. */
+/** The texts of a redacted part's units. If a credential spanned several or an edit changed their number, the first one gets the whole text. */
 function unitTexts(part: Part, count: number): string[] {
   const texts = unitsOf({ parts: [part] }).map(({ text }) => text)
   return texts.length === count ? texts : [texts.join('')]
@@ -99,12 +99,12 @@ function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }
 }
 
 /** One element for each unit of the path. The whole path is checked at once, so no page can cut a credential in two. */
-export async function transcriptOf(
-  messages: readonly PathMessage[],
-  filter: AssistantFilter,
-  known?: ReadonlyMap<number, Position[]>,
-): Promise<TranscriptUnit[]> {
-  const filtered = await filter.messages(messages, ({ ordinal }) => known?.get(ordinal))
+export async function transcriptOf(session: OpenSession, path: OpenPath, filter: AssistantFilter): Promise<TranscriptUnit[]> {
+  const messages = await (await session.storedPath(path.leaf ?? undefined)).messages()
+  const known = (await session.knownCredentials())?.positions
+  const filtered = session.edits
+    ? await filterEdited(filter, messages, await path.messages())
+    : await filter.messages(messages, ({ ordinal }) => known?.get(ordinal))
   return messages.flatMap((stored, at) => {
     const message = filtered[at]
     return message ? fromChecked(message, (checked) => unitsOfMessage(stored, checked)) : []

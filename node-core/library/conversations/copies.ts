@@ -15,7 +15,7 @@ type Reads = Pick<Handlers<typeof conversations>, 'conversations.get' | 'convers
 const MAX_ANSWER = 2_000_000
 const limit = 200
 
-async function everyItem<Item>(
+export async function everyItem<Item>(
   read: (cursor: Cursor | undefined) => Promise<{ items: Item[]; next: Cursor | null } | Encoded>,
 ): Promise<Item[]> {
   const all: Item[] = []

@@ -1,5 +1,6 @@
 /** The library feature's interface for other features. */
 
+export { everyItem } from './copies.ts'
 export { deletedAmong, hasDeleted, lastDeletion, statesOf } from './deletion/deleted.ts'
 export { digestParts } from './deletion/deletion.ts'
 export { erasableImports } from './deletion/erasable.ts'
@@ -51,4 +52,4 @@ export { states } from './store/tables.ts'
 export type { TreeEntry } from './store/tree-block.ts'
 export { contributingImports, contributionAt, unvouchedParts, visibleContributions, visibleExtent } from './store/visibility.ts'
 export { isFromPrompt, promptsIn, subjectIn, TITLE_WITHIN, titleFromAnswers, titleFromPrompts } from './text/prompt-titles.ts'
-export { type Unit, unitsOf } from './text/units.ts'
+export { searchTextOf, type Unit, unitsOf } from './text/units.ts'

@@ -86,3 +86,10 @@ const showing: Filter<string, unknown> = {
 
 export const assistantFilter = ({ showSecrets }: { showSecrets?: boolean | undefined }): AssistantFilter =>
   (showSecrets ? showing : removing) as AssistantFilter
+
+/** Filters `edited`, which are the `stored` messages with the user's edits. A credential that only an original labels is removed too. */
+export const filterEdited = async <Message extends Messages[number]>(
+  filter: AssistantFilter,
+  stored: readonly Message[],
+  edited: readonly Message[],
+): Promise<Checked<Message>[]> => (await filter.messages([...stored, ...edited])).slice(stored.length)

@@ -1,6 +1,6 @@
 /** Finds and removes secrets and personal details from whatever leaves the library. See docs/reference/redaction.md. */
 
-export { type AssistantFilter, assistantFilter } from './assistant-filter.ts'
+export { type AssistantFilter, assistantFilter, filterEdited } from './assistant-filter.ts'
 export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
 export { bareSecrets, bareSecretsIn, dependsOnEarlier } from './bare-secrets.ts'
 export { type AssistantText, type Checked, fromChecked, ownText } from './checked.ts'

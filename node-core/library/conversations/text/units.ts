@@ -70,7 +70,7 @@ export function textOf(message: Message): string {
 }
 
 /** A message's searchable text, with parts separated by newlines. */
-export const searchTextOf = (message: Message): string =>
+export const searchTextOf = (message: Pick<Message, 'parts'>): string =>
   withoutRecalled(message.parts)
     .flatMap(wordsOf)
     .filter((words) => words.length > 0)

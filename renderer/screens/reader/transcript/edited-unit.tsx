@@ -22,7 +22,13 @@ export function EditedUnit(props: {
   const { edit } = useRowActions()
   const [original, setOriginal] = useState(false)
   const [asking, setAsking] = useState(false)
-  if (editing) return <NoteField target={unit.id} note={editing} label={text('reader.edit.field')} />
+  if (editing)
+    return (
+      <>
+        <NoteField target={unit.id} note={editing} label={text('reader.edit.field')} />
+        <p className={css.edited}>{text('reader.edit.reach')}</p>
+      </>
+    )
   const version = versionOf(unit, edits)
   if (!version) return <>{draw(unit)}</>
   return (

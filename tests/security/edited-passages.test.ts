@@ -1,0 +1,103 @@
+/** What leaves is what the user sees: Continue, the brief and MCP give a passage as the user edited it. */
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, it } from 'vitest'
+import type { ConversationId, UnitId } from '../../node-core/contract/ids.ts'
+import { fileFolder } from '../kit/cleanup.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
+
+const home = fileFolder()
+const folder = join(home, 'orchard')
+const phone = '5550142'
+const password = 'plum7-Orbit4x'
+const line = 'export const openingHours = readHours(seasonTable)'
+let ada: SocialNode
+let conversation: ConversationId
+
+const tool = async (name: string, input: object, access = {}): Promise<string> =>
+  JSON.stringify(await ada.call('assistant.call', { name: 'test', tool: name as 'search', input: { ...input }, ...access }))
+const unitsOf = async (id: ConversationId) => (await ada.call('conversations.units', { conversation: id, limit: 200 })).items
+
+const readers: Record<string, () => Promise<string>> = {
+  'Continue': async () => JSON.stringify(await ada.call('continuations.prepare', { id: conversation })),
+  'the brief': async () => (await ada.call('agents.brief', { folder })).text,
+  'read_conversation': () => tool('read_conversation', { conversation }),
+  'read_conversation with secrets': () => tool('read_conversation', { conversation }, { showSecrets: true }),
+  'an overview': () => tool('read_conversation', { conversation, overview: true }),
+  'list_conversations': () => tool('list_conversations', {}),
+  'search': () => tool('search', { query: 'cooper' }),
+  'search within the conversation': () => tool('search', { query: 'cooper', conversation }),
+  'blame': () => tool('blame', { path: join(folder, 'hours.ts'), text: line }),
+}
+
+beforeAll(async () => {
+  mkdirSync(folder)
+  ada = await socialNode({ handle: 'ada', home })
+  const session = claudeSession(home, { cwd: folder })
+  session.turn(`Ask the cooper on ${phone} about the barrels`, `I wrote the hours of the cooper on ${phone} into the page.`, {
+    name: 'Write',
+    input: { file_path: join(folder, 'hours.ts'), content: `${line}\n` },
+    result: 'File created',
+    preamble: `The cooper on ${phone} has summer hours.`,
+  })
+  conversation = await session.importInto(ada)
+  // These reads also fill every cache with the original text.
+  for (const [name, read] of Object.entries(readers)) expect(await read(), name).toContain(phone)
+  for (const { id, text } of await unitsOf(conversation))
+    if (text.includes(phone)) await ada.call('units.edit', { unit: id, text: text.replace(`on ${phone}`, 'upstream') })
+  return ada.close
+})
+
+it.each(Object.entries(readers))('gives the edited passage in %s', async (_, read) => {
+  const text = await read()
+  expect(text).toContain('cooper upstream')
+  expect(text).not.toContain(phone)
+})
+
+it.each([phone, `cooper ${phone}`, '555*'])('does not confirm removed text to a search for “%s”', async (query) => {
+  expect(JSON.parse(await tool('search', { query })).items).toEqual([])
+})
+
+it('keeps both versions in the API', async () => {
+  expect(JSON.stringify(await unitsOf(conversation))).toContain(phone)
+  expect(JSON.stringify(await ada.call('notes.list', { target: conversation }))).toContain('cooper upstream')
+})
+
+describe('a passage that lost its first paragraph', () => {
+  let other: ConversationId
+  let first: UnitId
+  beforeAll(async () => {
+    const session = claudeSession(home)
+    session.turn(
+      `The cellar password is ${password} at Vintry Lane.\n\nHow long do staves dry?`,
+      `Two years. Change ${password} soon.`,
+    )
+    session.turn('Is Vintry far?', 'No.')
+    other = await session.importInto(ada)
+    first = (await unitsOf(other))[0].id
+    await ada.call('units.edit', { unit: first, text: ' ' })
+  })
+
+  it('still gives away no password that the original labelled', async () => {
+    const texts = [
+      await tool('read_conversation', { conversation: other }),
+      await tool('search', { query: 'staves' }),
+      JSON.stringify(await ada.call('continuations.prepare', { id: other })),
+    ]
+    for (const text of texts) {
+      expect(text).toContain('How long do staves dry?')
+      expect(text).not.toMatch(/Orbit|cellar/)
+    }
+  })
+
+  it('is found by another passage with the removed word', async () => {
+    expect(JSON.parse(await tool('search', { query: 'Vintry' })).items).toMatchObject([{ text: 'Is Vintry far?' }])
+  })
+
+  it('is given whole again once the edit is discarded', async () => {
+    const [note] = (await ada.call('notes.list', { target: first })).items
+    await ada.call('notes.delete', { note: note.id })
+    expect(await tool('read_conversation', { conversation: other })).toContain('The cellar password')
+  })
+})
