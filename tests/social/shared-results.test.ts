@@ -88,14 +88,18 @@ describe('versions', async () => {
     expect(new Set(content.units.flatMap(({ name }) => name ?? [])).size).toBe(1)
   })
 
-  it('shares the last version within the shared turns', async () => {
-    const { content, versions } = await preview({ items, omit: messageIds.slice(4) })
+  it('shares the last version within the selected turns', async () => {
+    const { content, versions } = await preview({ items: messageIds.slice(0, 4) })
     expect(documentsIn(content)).toEqual([drafts[1]])
     expect(versions.some(({ unsharedEdits }) => unsharedEdits)).toBe(false)
   })
 
-  it('brings no earlier draft when the last version is left out', async () => {
-    expect(documentsIn((await preview({ items, omit: [ids[2]] })).content)).toEqual([])
+  it.each([
+    ['the last version', { omit: [ids[2]] }],
+    ['the last version’s turn', { omit: messageIds.slice(4) }],
+    ['the picked version’s turn', { versions: [ids[0]], omit: messageIds.slice(0, 2) }],
+  ])('brings no other version when %s is left out', async (_, choices) => {
+    expect(documentsIn((await preview({ items, ...choices })).content)).toEqual([])
   })
 
   it.each([{ items, omit: messageIds.slice(2, 4) }, { items: messageIds.slice(4) }, { items: [ids[2]] }])(

@@ -37,12 +37,12 @@ export async function chooseVersions(
 ): Promise<SharedVersion[]> {
   const selected = units.filter(isVersion)
   const [ids, omitted, picked] = [new Set(selected.map(({ id }) => id)), new Set<string>(source.omit), new Set(source.versions)]
-  // Leaving out a version must not bring an earlier one in its place. Leaving out its whole message does.
   const isInSharedTurn = ({ id, message }: Unit): boolean => ids.has(id) || (omitted.has(id) && !omitted.has(message))
   const documents = Map.groupBy(await historyOf(library, call, selected, source), documentOf)
   return [...documents.values()].flatMap((versions, document) => {
-    const last = versions.findLast(isInSharedTurn)
-    const hasPicks = versions.some(({ id }) => ids.has(id) && picked.has(id))
+    // Leaving out a version, or its turn, must not bring another one in its place.
+    const last = versions.findLast((version) => isInSharedTurn(version) || omitted.has(version.message))
+    const hasPicks = versions.some(({ id }) => picked.has(id))
     const firstUnshared = versions.findIndex((version) => !isInSharedTurn(version))
     return versions.flatMap((version, index) => {
       const { id, title, doubt } = version
