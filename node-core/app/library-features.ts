@@ -10,7 +10,7 @@ import type { Did } from '../contract/ids.ts'
 import { decoded, type Handlers } from '../contract/method.ts'
 import { asOwner } from '../contract/owner-scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
-import { allOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
+import { allOutdatedMigration, clineOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
 import {
   omittedRecordsMigration,
   reindexMigration,
@@ -62,7 +62,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       26: allOutdatedMigration,
       27: [reindexMigration, allOutdatedMigration],
       28: omittedRecordsMigration,
-      29: reindexMigration,
+      29: [reindexMigration, clineOutdatedMigration],
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),

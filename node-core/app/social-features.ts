@@ -4,6 +4,7 @@ import { deletionsMigration } from '../base/records/tables.ts'
 import type { Did } from '../contract/ids.ts'
 import { postIndexMigration } from '../library/search/posts/tables.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
+import { outdatedTagsMigration } from '../social/feed/tables.ts'
 import { reconcileMigration, restoredLinksMigration } from '../social/reconcile/tables.ts'
 import {
   postRowsMigration,
@@ -183,6 +184,7 @@ export const socialFeatures = networkFeatures
   })
   .add('feed', {
     hosted: ['feed', 'retention.get'],
+    tables: { 29: outdatedTagsMigration },
     async create(
       context,
       { delivery, reconcile, notifications, circles, people, sharing, fediverse, timeline: { posts: timeline }, library },

@@ -230,6 +230,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   search_block: { account: 'number', segment: 'random', n: 'number', sealed: 'sealed' },
   search_deleted: { account: 'number', before_seq: 'number', conversation: 'number', ordinal: 'number' },
   conversation_outdated: { account: 'number', conversation: 'number' },
+  tags_outdated: { account: 'number' },
   search_outdated: { account: 'number', conversation: 'number' },
   search_segment: { account: 'number', id: 'once', seq: 'number', documents: 'number', bytes: 'number', state: 'number' },
   search_state: { account: 'number', version: 'number' },

@@ -2,6 +2,7 @@
 
 import type { Conversation, Message } from '../../contract/content.ts'
 import { linkCopy, restateAuthors } from './authors.ts'
+import { restoreResumedPrompts } from './formats/cline/cline.ts'
 import { unpackEmbedded } from './formats/embedded.ts'
 import type { FormatContext } from './formats/format.ts'
 import { removeStrayMarkers } from './formats/shared/stray-markers.ts'
@@ -23,6 +24,7 @@ export interface Stored {
 export function createMessageRepair(deps: PromptKeeperDeps, files: FormatContext): (stored: Stored) => Promise<void> {
   const keepUnits = createPromptKeeper(deps)
   return async ({ conversation, isSession, isWhole, hasChanged }) => {
+    if (conversation.source === 'cline') restoreResumedPrompts(conversation)
     if (isSession) {
       restateAuthors(conversation)
       stateSteps(conversation)

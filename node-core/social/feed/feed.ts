@@ -18,6 +18,7 @@ import { createCircleLibrary } from './circle-library.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { createSharedWith } from './direct.ts'
 import { exportPosts } from './export.ts'
+import { repairTags } from './outdated-tags.ts'
 import { createPages } from './pages.ts'
 import { publicQuotation } from './passages.ts'
 import { createPosts } from './posts.ts'
@@ -73,6 +74,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       scheduleSweep()
       await posts.sweep(did)
       await people.trim(did)
+      await repairTags(deps, did, tasks.signal)
     }
   }
   const scheduleSweep = (): void => tasks.later('sweep', SWEEP_INTERVAL_MS, sweep)

@@ -210,6 +210,18 @@ export function createTimeline(
       await cache.put(account, post.id, added)
       if (before && belongsInLog(account, before.post)) await removeLogged(account, post.id)
     },
+    /** Lists a stored post under the tags that it has now, instead of `earlierTags`. */
+    async listAgain(account: Did, id: string, earlierTags: readonly string[]): Promise<void> {
+      const cached = await cache.get(account, id)
+      if (cached) return await cache.put(account, id, cached)
+      await records(account).update(async (batch) => {
+        const logged = await batch.get(loggedPosts, id)
+        if (!logged) return
+        const current = listsOf(logged.post)
+        for (const list of earlierTags.map(lists.tag)) if (!current.includes(list)) batch.delete(listings, `${id} ${list}`)
+        for (const list of current) batch.put(listings, `${id} ${list}`, { list, id, at: logged.at })
+      })
+    },
     count: async (account: Did, group: string): Promise<number> =>
       (await records(account).count(listings, group)) + (await cache.count(account, { group })),
     retention: async (account: Did) => ({ ...(await retentionOf(account)), stored: await cache.count(account) }),

@@ -31,6 +31,14 @@ INSERT INTO conversation_outdated SELECT account, id FROM conversation WHERE tru
   {},
 )
 
+/** Lists Cline's tasks (source 26), whose resumed prompts may be stored as tools' results. */
+export const clineOutdatedMigration = defineMigration(
+  `
+INSERT INTO conversation_outdated SELECT account, id FROM conversation WHERE source = 26 ON CONFLICT DO NOTHING;
+`,
+  {},
+)
+
 /** No reader makes a snippet. */
 export const isOutdated = ({ source, revision = 0 }: ContributionValue): boolean =>
   revision < READERS_REVISION && source !== snippet.source

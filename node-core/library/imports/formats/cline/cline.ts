@@ -2,7 +2,7 @@
  * Imports the tasks of Cline and of its fork Roo Code: `tasks/<id>/api_conversation_history.json`, a list of messages as sent
  * to the model. Tool results and the editor's state are sent in the user's role.
  */
-import type { Message, Part } from '../../../../contract/content.ts'
+import type { Conversation, Message, Part } from '../../../../contract/content.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { time } from '../fields.ts'
 import type { ExportFile, Format } from '../format.ts'
@@ -87,4 +87,17 @@ function sortPrompt(message: Message): void {
   if (hasOwnFile || parts.some(({ type }) => type === 'text')) return
   message.role = 'tool'
   message.folded = true
+}
+
+/** Releases up to 0.9.0 stored a prompt that resumed a task in Plan mode as a tool's result. Changes the conversation in place. */
+export function restoreResumedPrompts({ messages }: Conversation): void {
+  for (const message of messages.filter(({ role }) => role === 'tool'))
+    for (const [at, part] of message.parts.entries()) {
+      const isResumed = part.type === 'tool-result' && /^New message to respond to with plan_mode/.test(part.text)
+      const text = isResumed && ownWords.exec(part.text)?.[2]?.trim()
+      if (!text) continue
+      message.parts[at] = { type: 'text', text }
+      message.role = 'user'
+      delete message.folded
+    }
 }
