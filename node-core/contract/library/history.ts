@@ -3,6 +3,7 @@
  * Invariant: the conversation is untrusted, so the result holds only user and assistant text, and no tool call.
  */
 
+import { escapeAuthorityTags } from '../../text/authority-tags.ts'
 import { findInjected } from '../../text/injected.ts'
 import type { Continuation } from '../api/library/agents.ts'
 import type { DocumentVersion, Message, Part } from '../content.ts'
@@ -27,12 +28,7 @@ export function withoutAuthority(text: string): string {
     plain += `${text.slice(at, start)}${quote(text.slice(start, end).replaceAll('<', '‹'))}\n\n`
     at = end
   }
-  return (plain + text.slice(at))
-    .replace(/[^\P{Cc}\n\t]|[\u{e0000}-\u{e007f}]/gu, '')
-    .replace(
-      /<(?=[|/\s]{0,3}(?:system|developer|im_start|im_end|instructions|permissions|user_instructions|environment_context|earlier_))/gi,
-      '‹',
-    )
+  return escapeAuthorityTags((plain + text.slice(at)).replace(/[^\P{Cc}\n\t]|[\u{e0000}-\u{e007f}]/gu, ''))
 }
 
 function textOf(part: Part, toolLimit: number): string {
