@@ -16,7 +16,7 @@ describe('another spelling', () => {
     ['<p>612&nbsp;345&nbsp;678</p>', '<p>[redacted phone]</p>'],
     ['<p>612&#8239;345&thinsp;678</p>', '<p>[redacted phone]</p>'],
     ['<tspan>612</tspan><tspan x="9">345 678</tspan>', '<tspan>[redacted phone]</tspan><tspan x="9"></tspan>'],
-    ['[1](https://plots.example/?n=612+345+678)', '[1](https://plots.example/?n=[redacted phone])'],
+    ['[1](https://plots.example/?n=612+345+678)', '[1](https://plots.example/?n=redacted_phone)'],
     ['id 612-345-678 but not 9612345678', 'id [redacted phone] but not 9612345678'],
   ])('of a hidden number is hidden in %s', async (source, expected) => {
     expect(await redacted(told + source)).toBe(`Teléfono: [redacted phone]\n\n${expected}`)

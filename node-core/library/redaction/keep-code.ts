@@ -1,14 +1,16 @@
 /**
- * Keeps pages, diagrams and JSON working. `[redacted name 1]` is a syntax error outside a string, so there the stand-in is
+ * Keeps pages, diagrams, JSON and other code working. `[redacted name 1]` is a syntax error outside a string, so there the stand-in is
  * spelled as an identifier, or quoted if it replaces a number. Nothing that was hidden is shown to achieve that.
  */
+
 import { parse } from 'acorn'
 import { Parser } from 'htmlparser2'
 import { attempt } from '../../contract/attempt.ts'
 import { countUpTo, type Range } from './detect/decode.ts'
-import { matchesOf } from './detect/spans.ts'
+import { coveredBy, matchesOf } from './detect/spans.ts'
 import type { Field } from './field.ts'
 import type { Replacement } from './replace.ts'
+import { asIdentifier, standsForName } from './stand-ins.ts'
 
 /** Describes code's structure as a text that can be compared. Undefined if the code does not parse. */
 type Shape = (code: string) => string | undefined
@@ -74,16 +76,6 @@ function codeIn({ text, language }: Field, offset: number): (Range & { language:
   })
 }
 
-/**
- * A stand-in as an identifier. It keeps an initial capital: a component needs one, and `anna` and `Anna` may both be declared.
- */
-function asIdentifier(text: string, span: Replacement): string {
-  const name = span.text.replaceAll(/[[\]]/g, '').replaceAll(' ', '_')
-  if (!name.startsWith('redacted')) return span.text
-  const whole = name === 'redacted' ? 'redacted_text' : name
-  return /\p{Lu}/u.test(text.charAt(span.start)) ? `R${whole.slice(1)}` : whole
-}
-
 function inCodeForm<One extends Replacement>(text: string, span: One): One {
   const isNumber =
     /^\d+$/.test(text.slice(span.start, span.end)) && !/[\w$.]/.test(text.charAt(span.start - 1) + text.charAt(span.end))
@@ -114,6 +106,33 @@ function mayBreakDiagram(text: string, code: Range, { start, end }: Range): bool
   return hasValues && !/\p{L}{2}/u.test(hidden) && line.split('"').length % 2 === 1
 }
 
+/** Brackets do no harm in these. */
+const plainText = /^(?:te?xt|plain(?:text)?|md|markdown|e?mail|log|csv|tsv|console|output)$/
+/** Strings and comments, as most languages write them. */
+const stringOrComment =
+  /("""|''')[\s\S]*?(?:\1|$)|\/\*[\s\S]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|(?<!\S)(?:#|\/\/|--\s)[^\n]*/g
+
+/** For code without a parser here: the names that stand in an identifier. Without a language, only a longer identifier shows that. */
+function namesInIdentifiers<One extends Replacement>(
+  text: string,
+  code: Range & { language: string },
+  spans: readonly One[],
+): One[] {
+  if (plainText.test(code.language)) return []
+  const isInText = coveredBy(
+    matchesOf(text.slice(code.start, code.end), stringOrComment).map(({ 0: found, index }) => ({
+      start: code.start + index,
+      end: code.start + index + found.length,
+    })),
+  )
+  const words = spans.filter((span) => standsForName(span) && !/\s/.test(text.slice(span.start, span.end)))
+  const isIdentifier = (span: One): boolean =>
+    !isInText(span) && (code.language !== '' || /\w/.test(text.charAt(span.start - 1) + text.charAt(span.end)))
+  // The same spelling in a string may refer to the identifier.
+  const spellings = new Set(words.filter(isIdentifier).map(({ start, end }) => text.slice(start, end)))
+  return words.filter(({ start, end }) => spellings.has(text.slice(start, end)))
+}
+
 /** `spans` are disjoint and in order, and so is the result. `broken` counts the pieces of code that may no longer work. */
 export async function keepingCode<One extends Replacement>(
   text: string,
@@ -133,9 +152,13 @@ export async function keepingCode<One extends Replacement>(
       return !own.some((span) => mayBreakDiagram(text, code, span))
     }
     const shapeOf = await shapeFor(code.language)
+    if (!shapeOf) {
+      for (const span of namesInIdentifiers(text, code, own)) changed.set(span, { ...span, text: asIdentifier(text, span) })
+      return true
+    }
     const shapeWith = (some: readonly Replacement[]): string | undefined => {
       budget -= code.end - code.start
-      return budget < 0 ? 'unread' : shapeOf?.(replaced(text, code, some))
+      return budget < 0 ? 'unread' : shapeOf(replaced(text, code, some))
     }
     const original = shapeWith([])
     if (original === undefined) return true

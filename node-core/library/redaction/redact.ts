@@ -7,6 +7,7 @@ import { countUpTo, decodeEscapes, type Range } from './detect/decode.ts'
 import { coveredBy, disjoint, occurrences, type Span } from './detect/spans.ts'
 import type { Field } from './field.ts'
 import { idOf, thingOf, wordId } from './ids.ts'
+import { keepingMarkdown } from './keep-markdown.ts'
 import { listedFinds, MAX_OTHER_WORDS } from './limits.ts'
 import { listDocuments } from './list-documents.ts'
 import { markKind, marksInFields } from './marks.ts'
@@ -216,7 +217,12 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     if (id) visible.push({ id, kind: 'word', start, end, hidden: false })
   }
   for (const span of applied) if (span.isRest) span.text = ''
-  const plain = disjoint([...leftOut, ...applied, ...inCopies(text, fields, placed, applied)])
+  const plain = keepingMarkdown(
+    text,
+    fields,
+    placed,
+    disjoint([...leftOut, ...applied, ...inCopies(text, fields, placed, applied)]),
+  )
   // The parsers are loaded only for a share that may have code.
   const mayHaveCode = plain.length > 0 && fields.some((field) => field.language || /```|~~~|^\s*</.test(field.text))
   const { spans: hidden, broken } = mayHaveCode

@@ -2,6 +2,7 @@
 import type { RememberedName } from '../../contract/api/social/shares.ts'
 import type { Span } from './detect/spans.ts'
 import { fold } from './people/lexicon.ts'
+import type { Replacement } from './replace.ts'
 
 const labels: Partial<Record<Span['kind'], string>> = { birth: 'birth date', health: 'health detail', money: 'money detail' }
 
@@ -71,3 +72,16 @@ export function createStandIns(earlier: readonly RememberedName[], sent?: string
     },
   }
 }
+
+/**
+ * A stand-in as an identifier. It keeps an initial capital: a component needs one, and `anna` and `Anna` may both be declared.
+ */
+export function asIdentifier(text: string, span: Replacement): string {
+  const name = span.text.replaceAll(/[[\]]/g, '').replaceAll(' ', '_')
+  if (!name.startsWith('redacted')) return span.text
+  const whole = name === 'redacted' ? 'redacted_text' : name
+  return /\p{Lu}/u.test(text.charAt(span.start)) ? `R${whole.slice(1)}` : whole
+}
+
+/** Whether a stand-in replaces a name or a word of the user's, which can be part of an identifier or an address. */
+export const standsForName = ({ text }: Replacement): boolean => /^\[redacted(?: (?:name|organization|word) \d+)?\]$/.test(text)

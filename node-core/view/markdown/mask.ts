@@ -2,6 +2,7 @@
  * Hides from the parser what it would misread. Each character is replaced by one Unicode noncharacter, so that the positions in the
  * tree are those of the source. Pure.
  */
+import { standInLikeLink } from '../../contract/social/stand-ins.ts'
 import { linksBeforeText } from '../../text/links.ts'
 import { codeBlocksIn, type FenceLine } from '../../text/markdown-fences.ts'
 import { isInTableRow, type Span, spacedLetter, spansIn } from '../../text/markdown-spans.ts'
@@ -90,6 +91,7 @@ export function mask(source: string): Masked {
   for (const { start, end } of code) withoutCode.fill('`', start, end)
   const prose = withoutCode.join('')
   for (const { start, end } of linksBeforeText(prose)) add({ kind: 'address', start, end, content: prose.slice(start, end) })
+  for (const { 0: found, index } of prose.matchAll(standInLikeLink)) hide(index, index + found.length, '[]')
   for (const { 0: found, index } of prose.matchAll(/“[^“”\n]{1,200}”/g))
     if (found.includes('|') && !found.includes('\\|') && isInTableRow(prose, index)) hide(index, index + found.length, '|')
   for (const { 0: found, index } of prose.matchAll(/\*\*[^\s*][^*\n]*\*\*/g)) {

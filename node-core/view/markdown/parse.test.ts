@@ -41,6 +41,8 @@ describe('Markdown as models write it', () => {
     ['“https://a.example/b” said', '“link[https://a.example/b](https://a.example/b)” said'],
     ['看Https://a.example/b然后', '看link[Https://a.example/b](Https://a.example/b)然后'],
     ['www.a.example/b，好', 'link[http://www.a.example/b](www.a.example/b)，好'],
+    ['[redacted name 1]: Yes', '[redacted name 1]: Yes'],
+    ['[redacted name 1](2020)', '[redacted name 1](2020)'],
     ['https://a.example에서', 'link[https://a.example](https://a.example)에서'],
     ['```md\n# A\n```sh\nls\n```\nB\n```\n\n**C**', 'code(# A\n```sh\nls\n```\nB)strong(C)'],
     ['```md\nRun:\n```\nls\n```\n```\n\n**C**', 'code(Run:\n```\nls\n```)strong(C)'],

@@ -126,3 +126,7 @@ it('ends a link for other servers before the sentence goes on, except in code', 
 it('gives other servers the tags and mentions of any script', () => {
   expect(namesIn('＃料理 #نرم\u200cافزار 请@cy@a.example看')).toEqual(['#料理', '#نرم\u200cافزار', '@cy@a.example'])
 })
+
+it('shows a line that starts with a stand-in and a colon', () => {
+  expect(markdownToHtml('[redacted name 1]: Yes').text).toBe('<p>[redacted name 1]: Yes</p>')
+})

@@ -4,6 +4,7 @@ import { micromark } from 'micromark'
 import { gfmHtml } from 'micromark-extension-gfm'
 import sanitize from 'sanitize-html'
 import { splitText, type TextPiece } from '../../../contract/social/post-text.ts'
+import { standInLikeLink } from '../../../contract/social/stand-ins.ts'
 import { linksBeforeText, targetOf } from '../../../text/links.ts'
 import { spansIn } from '../../../text/markdown-spans.ts'
 import { markdownSyntax } from '../../../text/markdown-syntax.ts'
@@ -26,13 +27,17 @@ const policy: sanitize.IOptions = {
 }
 const MAX_DELIMITERS = 1500
 
-/** Writes out the links whose end the parser would not find. */
+/** Writes out the links whose end the parser would not find, and escapes the stand-ins that it would take for links. */
 function withExplicitLinks(markdown: string): string {
   const prose = markdown.replace(/(```|~~~)[\s\S]*?(?:\1|$)|`[^`\n]*`|\n\n {4}.*/g, (code) => '`'.repeat(code.length))
+  const links = linksBeforeText(prose)
+    .filter(({ start }) => markdown[start - 1] !== '[')
+    .map(({ start, end }) => ({ start, end, text: `<${targetOf(markdown.slice(start, end))}>` }))
+  const escapes = [...prose.matchAll(standInLikeLink)].map(({ index }) => ({ start: index, end: index, text: '\\' }))
   let [written, from] = ['', 0]
-  for (const { start, end } of linksBeforeText(prose)) {
-    if (markdown[start - 1] === '[') continue
-    written += `${markdown.slice(from, start)}<${targetOf(markdown.slice(start, end))}>`
+  for (const { start, end, text } of [...links, ...escapes].sort((a, b) => a.start - b.start)) {
+    if (start < from) continue
+    written += markdown.slice(from, start) + text
     from = end
   }
   return written + markdown.slice(from)
