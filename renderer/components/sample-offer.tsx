@@ -11,14 +11,14 @@ export function SampleOffer({ offer = true }: { offer?: boolean }) {
   if (!run && !offer) return null
   return (
     <div className={css.offer} data-plain={!offer || undefined}>
-      {error ? <ErrorNotice error={error} /> : null}
+      <ErrorNotice error={error} />
       <p>{text(run ? 'imports.sample.here' : 'imports.sample.offer')}</p>
       {run ? (
-        <Button kind="quiet" disabled={busy} onClick={() => void remove()}>
+        <Button kind="quiet" disabled={busy} onClick={remove}>
           {text('imports.sample.remove')}
         </Button>
       ) : (
-        <Button kind="quiet" disabled={busy} onClick={() => void add()}>
+        <Button kind="quiet" disabled={busy} onClick={add}>
           {text('imports.sample.add')}
         </Button>
       )}

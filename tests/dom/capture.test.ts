@@ -33,10 +33,15 @@ it('keeps a snippet’s text when saving fails, and saves the snippet exactly on
 
 it('saves a waiting snippet and clears its draft when the node is back, even if the user has left the screen', async () => {
   await saveWhileStopped('Barley needs less')
-  await navigate('/help')
-  await navigate('/capture')
+  // `navigate` would wait for the write.
+  async function leave(): Promise<void> {
+    history.pushState(null, '', '/help')
+    await screen.findByRole('heading', { level: 1, name: 'Help' })
+  }
+  await leave()
+  history.pushState(null, '', '/capture')
   expect((await field()).value).toBe('Barley needs less')
-  await navigate('/help')
+  await leave()
   await node.start()
   await shows('Saved to your library.')
   await navigate('/capture')

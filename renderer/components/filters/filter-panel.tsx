@@ -8,6 +8,7 @@ import { type Facets, useFacets } from '../../queries/library/facets.ts'
 import { useProjects } from '../../queries/library/projects.ts'
 import { sourceName } from '../format/source-name.ts'
 import { SearchField } from '../forms/search-field.tsx'
+import { Notice } from '../notice.tsx'
 import { distinctNames } from '../projects/names.ts'
 import css from './filters.module.css'
 import { archivedChoices, type Facet, type Filters, periods, toggled } from './filters.ts'
@@ -164,6 +165,11 @@ function PeriodSection({ filters, change }: FilterProps) {
             onChange={(event) => change({ ...filters, last: event.target.value })}
           />
         </div>
+      )}
+      {filters.period === 'custom' && filters.last !== '' && filters.first > filters.last && (
+        <Notice kind="warning">
+          <p role="alert">{text('library.period.reversed')}</p>
+        </Notice>
       )}
     </Section>
   )

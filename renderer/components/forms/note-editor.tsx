@@ -1,13 +1,15 @@
 import { useEffect, useRef, useState } from 'react'
+import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { type DraftChange, withoutSaved } from '../../queries/drafts.ts'
-import { type Note, type Target, useNoteSaved, useWriteNote } from '../../queries/library/notes.ts'
+import { type Note, type Target, useShowNote, useWriteNote } from '../../queries/library/notes.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'
-import { errorText } from '../notice.tsx'
+import { ErrorNotice } from '../notice.tsx'
 import type { TextHandle } from '../text-editor/text-editor.tsx'
-import { handleSubmit } from './handle-submit.ts'
+import { PlainForm } from './form.tsx'
 import css from './note-editor.module.css'
 
 const editor = lazyComponent(() => import('../text-editor/text-editor.tsx'))
@@ -33,12 +35,10 @@ export interface NoteEditorProps {
 /** Creates or edits a note. Edits to an existing note sync live across devices. */
 export function NoteEditor({ target, draft, note: given, label, focusKey, conversation, close, announce }: NoteEditorProps) {
   const text = useText()
-  const write = useWriteNote(conversation)
-  const saved = useNoteSaved(conversation)
+  const writeNote = useWriteNote()
+  const show = useShowNote(conversation)
   // Pin the initial note, because edits come back as new props.
   const [note] = useState(given)
-  const [failed, setFailed] = useState<unknown>()
-  const [busy, setBusy] = useState(false)
   const handle = useRef<TextHandle>(null)
   const form = useRef<HTMLFormElement>(null)
   useEffect(() => {
@@ -49,38 +49,35 @@ export function NoteEditor({ target, draft, note: given, label, focusKey, conver
     draft?.change('')
     close()
   }
+  const write = useWrite(
+    async (call, written: string) => {
+      if (!note || !handle.current?.isLive()) return await writeNote(call, { target, note, text: written.trim() })
+      await handle.current.save()
+      return await call(notes['notes.get'], { note: note.id })
+    },
+    {
+      answered(saved, written) {
+        show(saved)
+        draft?.change(withoutSaved(written))
+        // If the user moved on during the save, do not steal focus or close a different editor.
+        if (form.current) close(document.activeElement === document.body || form.current.contains(document.activeElement))
+      },
+    },
+  )
   const save = () => {
     const field = handle.current
-    if (!field || busy) return
-    const written = field.text()
-    const words = written.trim()
+    if (!field || write.isPending) return
+    const words = field.text().trim()
     if (!words) return cancel()
     if (words === note?.text && !field.isLive()) return close()
-    setBusy(true)
-    const done =
-      note && field.isLive()
-        ? field.save().then(() => saved(note))
-        : write.mutateAsync({ ...(target ? { target } : {}), text: words, ...(note ? { note } : {}) })
-    // If the user moved on during the save, do not steal focus or close a different editor.
-    const leave = () => {
-      if (form.current) close(document.activeElement === document.body || form.current.contains(document.activeElement))
-    }
-    const kept = () => {
-      draft?.change(withoutSaved(written))
-      leave()
-    }
-    done.then(kept, (error: unknown) => {
-      if (!form.current) return announce(errorText(error, text))
-      setFailed(error)
-      setBusy(false)
-    })
+    void write.run(field.text())
   }
   const gone = () => {
     announce(text('reader.note.gone'))
     close()
   }
   return (
-    <form ref={form} className={css.editor} onSubmit={handleSubmit(save)}>
+    <PlainForm ref={form} className={css.editor} onSubmit={save}>
       <editor.Part
         meanwhile={<div className={css.waiting}>{note?.text}</div>}
         handle={handle}
@@ -90,15 +87,15 @@ export function NoteEditor({ target, draft, note: given, label, focusKey, conver
         onGone={gone}
         {...(note ? { note } : { initialText: draft?.text ?? '', onText: (words: string) => draft?.change(words) })}
       />
-      {failed !== undefined && <p role="alert">{errorText(failed, text)}</p>}
+      <ErrorNotice error={write.error} />
       <div className={css.actions}>
-        <Button kind="quiet" type="submit" disabled={busy}>
+        <Button kind="quiet" type="submit" aria-busy={write.isPending}>
           {text('reader.save')}
         </Button>
         <Button kind="quiet" className={css.cancel} onClick={cancel}>
           {text('app.cancel')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }

@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { positions, visits } from '../../../node-core/contract/api/library/bookmarks.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useRead } from '../api.ts'
+import { useWrite } from '../write.ts'
 
 export const recentlyRead = { limit: 5 }
 /** The conversations that were read last. */
@@ -9,12 +9,12 @@ export const useRecentlyRead = () => useRead(positions['positions.list'], recent
 
 /** What has arrived since the last visit. Loading it counts as a visit. */
 export function useNews() {
-  const { call } = useClient()
+  // A session that may only read leaves no visit.
+  const { run: record } = useWrite(visits['visits.record'], { background: true })
   const news = useRead(visits['visits.news'], {})
   const { dataUpdatedAt } = news
   useEffect(() => {
-    // A session that may only read leaves no visit.
-    if (dataUpdatedAt) call(visits['visits.record'], {}).catch(() => {})
-  }, [call, dataUpdatedAt])
+    if (dataUpdatedAt) void record({})
+  }, [record, dataUpdatedAt])
   return news
 }

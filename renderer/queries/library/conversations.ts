@@ -2,17 +2,20 @@ import {
   keepPreviousData,
   type QueryClient,
   queryOptions,
-  useMutation,
   usePrefetchQuery,
   useQuery,
   useQueryClient,
 } from '@tanstack/react-query'
 import { useCallback, useRef, useState } from 'react'
+import { useLocation } from 'wouter'
+import type { z } from 'zod'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import type { Call, Client } from '../../client.ts'
 import type { filterInput } from '../../components/filters/filters.ts'
+import type { WriteOptions } from '../write.ts'
+import { useWrite } from '../write.ts'
 import { appended, edited, type Listing, merged, newListing, type Order, overlaps, pageAround, type Summary } from './listing.ts'
 
 export type { Order, Summary }
@@ -26,8 +29,6 @@ const firstPage = 60
 /** Maximum pages to fetch when looking for overlap with the loaded list. */
 const maxPages = 5
 const listKey = ['conversations', 'list'] as const
-/** Serializes conversation mutations. Parallel requests could be reordered, letting “archive” override its “undo”. */
-export const serialScope = { id: 'conversations' } as const
 
 export interface ConversationList {
   /** Undefined until the first answer. */
@@ -154,27 +155,41 @@ function updateCached(queries: QueryClient, id: ConversationId, change: (one: Su
   queries.setQueriesData<Summary>({ queryKey: ['conversations', 'one', id] }, (one) => one && change(one))
 }
 
-/** Optimistically stars or archives a conversation. */
-export function useSetFlags() {
-  const { call } = useClient()
+type Edit = z.input<(typeof conversations)['conversations.edit']['input']>
+
+/** Changes a conversation's title, star or archive mark, and shows the change before the answer. */
+export function useEditConversation(options?: WriteOptions<Edit, Summary>) {
   const queries = useQueryClient()
-  return useMutation({
-    scope: serialScope,
-    mutationFn: ({ id, ...marks }: { id: ConversationId; starred?: boolean; archived?: boolean }) =>
-      call(conversations['conversations.edit'], { conversation: id, ...marks }),
-    onMutate: ({ id, ...marks }) => updateCached(queries, id, (one) => ({ ...one, ...marks })),
-    onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
+  return useWrite(conversations['conversations.edit'], {
+    // Parallel requests could be reordered, letting “archive” override its “undo”.
+    queue: 'conversations',
+    optimistic({ conversation, ...edit }) {
+      const id = conversation as ConversationId
+      const before = cachedSummary(queries, id)
+      const names = (['title', 'starred', 'archived'] as const).filter((name) => edit[name] !== undefined && edit[name] !== null)
+      const show = (from: Partial<Record<(typeof names)[number], unknown>>): void =>
+        updateCached(queries, id, (one) => ({ ...one, ...Object.fromEntries(names.map((name) => [name, from[name]])) }))
+      if (before)
+        void queries.cancelQueries({ queryKey: ['conversations', 'one', id], predicate: ({ state }) => state.data !== undefined })
+      show(edit)
+      return before && (() => show(before))
+    },
+    ...options,
   })
 }
 
-/** Deletes permanently and removes the conversation from cached lists. */
-export function useDelete() {
-  const { call } = useClient()
+/** Deletes permanently, and leaves the conversation if it is open. */
+export function useDeleteConversation(deleted?: () => void) {
   const queries = useQueryClient()
-  return useMutation({
-    scope: serialScope,
-    mutationFn: (id: ConversationId) => call(conversations['conversations.delete'], { conversation: id }),
-    onSuccess: (_, id) => updateCached(queries, id, () => undefined),
-    onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
+  const [, navigate] = useLocation()
+  return useWrite((call, conversation: ConversationId) => call(conversations['conversations.delete'], { conversation }), {
+    queue: 'conversations',
+    answered(_, id) {
+      if (location.pathname === `/c/${id}`) navigate('/', { replace: true })
+      updateCached(queries, id, () => undefined)
+      for (const resource of ['conversations', 'units', 'notes', 'tags', 'search'])
+        queries.removeQueries({ queryKey: [resource], predicate: ({ queryHash }) => queryHash.includes(id) })
+      deleted?.()
+    },
   })
 }

@@ -1,8 +1,10 @@
+import { useQueryClient } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { imports } from '../../../node-core/contract/api/library/imports.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
-import { usePages, useRead, useReload, useWrite } from '../api.ts'
+import { usePages, useRead } from '../api.ts'
+import { reloaderOf } from '../changes.ts'
 
 export type ImportRun = Output<(typeof imports)['imports.list']>['items'][number]
 export type ImportState = ImportRun['state']
@@ -31,9 +33,8 @@ export const useImportReport = (id: ImportId, ended: boolean) =>
 /** Conversations that an import added or changed, newest first. */
 export const useImportedConversations = (id: ImportId) => usePages(conversations['conversations.list'], { import: id, limit: 25 })
 
-/** Returns a function that reloads the queries that an import can affect. */
-export const useImportsChanged = () => useReload('imports', 'conversations', 'facets', 'status', 'storage', 'search')
-
-export const useCancelImport = () => useWrite(imports['imports.cancel'], { onSettled: useImportsChanged() })
-export const useResumeImport = () => useWrite(imports['imports.resume'], { onSettled: useImportsChanged() })
-export const useUndoImport = () => useWrite(imports['imports.undo'], { onSettled: useImportsChanged() })
+/** For uploads and streams, which are no writes of the hook. Returns a function that reloads what an import can change. */
+export function useImportsChanged(): () => Promise<void> {
+  const reloader = reloaderOf(useQueryClient())
+  return () => reloader.reload([{ kind: 'library' }, { kind: 'account' }])
+}

@@ -1,4 +1,4 @@
-import { queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useRef } from 'react'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -9,6 +9,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import type { Client } from '../../client.ts'
 import { usePages, useRead } from '../api.ts'
+import type { Work } from '../write.ts'
 
 export type Note = Output<(typeof notes)['notes.get']>
 /** Anything that can have notes and tags. */
@@ -35,24 +36,20 @@ export function useNote(id: NoteId | undefined): Note | undefined {
   return isVivimError(error, 'not-found') ? undefined : data
 }
 
-/**
- * Creates or updates a note. Updates send the base revision so concurrent edits merge. `conversation` selects the cached
- * list to update. A note without a target is standalone.
- */
-export function useWriteNote(conversation?: ConversationId) {
-  const { call } = useClient()
-  const queries = useQueryClient()
+/** Creates or updates a note. Updates send the base revision so concurrent edits merge. A note without a target is standalone. */
+export function useWriteNote(): Work<{ target?: Target | undefined; note?: Note | undefined; text: string }, Note> {
   const random = useRandom()
   /** A create request with no response. It may have succeeded, so retries reuse it. */
   const sent = useRef<Input<(typeof notes)['notes.create']>>(undefined)
-  const change = ({ id, revision }: Note, text: string) => call(notes['notes.update'], { note: id, text, revision })
-  const create = async (target: Target | undefined, text: string): Promise<Note> => {
+  return async (call, { target, note, text }) => {
+    const change = ({ id, revision }: Note) => call(notes['notes.update'], { note: id, text, revision })
+    if (note) return await change(note)
     const same = sent.current?.target === target ? sent.current : undefined
     const first = same ?? { id: toBase32(random(16)) as NoteId, text, ...(target ? { target } : {}) }
     sent.current = first
     try {
-      const note = await call(notes['notes.create'], first)
-      const written = first.text === text ? note : await change(note, text)
+      const created = await call(notes['notes.create'], first)
+      const written = first.text === text ? created : await change(created)
       sent.current = undefined
       return written
     } catch (error) {
@@ -60,49 +57,12 @@ export function useWriteNote(conversation?: ConversationId) {
       throw error
     }
   }
-  return useMutation({
-    mutationFn: ({ target, note, text }: { target?: Target; note?: Note; text: string }) =>
-      note ? change(note, text) : create(target, text),
-    onSuccess: (written) => {
-      if (conversation)
-        queries.setQueryData<Note[]>(keyOf(conversation), (all) => all && [written, ...all.filter(({ id }) => id !== written.id)])
-      void queries.invalidateQueries({ queryKey: ['notes'] })
-    },
-  })
 }
 
-/** Gets or creates the note that holds the user's edit of a unit. */
-export function useBeginEdit(conversation: ConversationId) {
-  const { call } = useClient()
+/** Returns a function that shows a written note in its conversation, before the notes are reloaded. */
+export function useShowNote(conversation: ConversationId | undefined): (note: Note) => void {
   const queries = useQueryClient()
-  return async (unit: UnitId): Promise<Note> => {
-    const note = await call(notes['units.edit'], { unit })
+  return (note) =>
+    conversation &&
     queries.setQueryData<Note[]>(keyOf(conversation), (all) => all && [note, ...all.filter(({ id }) => id !== note.id)])
-    return note
-  }
-}
-
-/** Refetches a note after a live edit. */
-export function useNoteSaved(conversation?: ConversationId) {
-  const { call } = useClient()
-  const queries = useQueryClient()
-  return async ({ id: note }: Note): Promise<void> => {
-    const written = await call(notes['notes.get'], { note })
-    if (conversation)
-      queries.setQueryData<Note[]>(keyOf(conversation), (all) => all?.map((one) => (one.id === note ? written : one)))
-    await queries.invalidateQueries({ queryKey: ['notes'] })
-  }
-}
-
-/** Deletes a note permanently. */
-export function useDeleteNote(conversation?: ConversationId) {
-  const { call } = useClient()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: (note: Note) => call(notes['notes.delete'], { note: note.id }),
-    onSuccess: (_done, { id }) => {
-      if (conversation) queries.setQueryData<Note[]>(keyOf(conversation), (all) => all?.filter((note) => note.id !== id))
-      void queries.invalidateQueries({ queryKey: ['notes'] })
-    },
-  })
 }

@@ -1,11 +1,11 @@
-import { queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import type { Client } from '../../client.ts'
-import { useReload } from '../api.ts'
+import { useWrite } from '../write.ts'
 import { useFacets } from './facets.ts'
 import type { Target } from './notes.ts'
 
@@ -26,25 +26,27 @@ export const useTags = (conversation: ConversationId) => useQuery(tagsOptions(us
 /** Tag suggestions, most frequent first. */
 export const useTagNames = () => ({ data: useFacets().data?.tags.map(({ value }) => value) })
 
+type TagChange = { targets: readonly Target[]; tag: string; on: boolean }
+
 /** Optimistically adds or removes a tag. */
-export function useSetTag(conversation: ConversationId) {
-  const { call } = useClient()
+export function useSetTag(conversation: ConversationId, answered: (change: TagChange) => void) {
   const queries = useQueryClient()
-  const reload = useReload('tags', 'facets', 'conversations')
-  const key = keyOf(conversation)
-  return useMutation({
-    mutationFn: async ({ targets, tag, on }: { targets: readonly Target[]; tag: string; on: boolean }) => {
+  const queryKey = keyOf(conversation)
+  return useWrite(
+    async (call, { targets, tag, on }: TagChange) => {
       for (const target of targets) await call(notes[on ? 'tags.add' : 'tags.remove'], { target, tag })
     },
-    onMutate: async ({ targets, tag, on }) => {
-      await queries.cancelQueries({ queryKey: key })
-      const before = queries.getQueryData<Tag[]>(key)
-      const others = (before ?? []).filter((one) => one.tag !== tag || !targets.includes(one.target))
-      const added = on ? targets.map((target) => ({ target, tag, time: 0 })) : []
-      queries.setQueryData<Tag[]>(key, [...others, ...added])
-      return { before }
+    {
+      queue: 'tags',
+      optimistic({ targets, tag, on }) {
+        const before = queries.getQueryData<Tag[]>(queryKey)
+        if (!before) return undefined
+        void queries.cancelQueries({ queryKey })
+        const others = before.filter((one) => one.tag !== tag || !targets.includes(one.target))
+        queries.setQueryData<Tag[]>(queryKey, [...others, ...(on ? targets.map((target) => ({ target, tag, time: 0 })) : [])])
+        return () => queries.setQueryData(queryKey, before)
+      },
+      answered: (_, change) => answered(change),
     },
-    onError: (_error, _change, context) => queries.setQueryData(key, context?.before),
-    onSettled: () => void reload(),
-  })
+  )
 }

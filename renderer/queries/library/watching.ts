@@ -1,5 +1,5 @@
 import { type FolderSuggestion, type WatchedFolder, watching } from '../../../node-core/contract/api/library/watching.ts'
-import { useItems, useReload, useWrite } from '../api.ts'
+import { useItems } from '../api.ts'
 
 export type { FolderSuggestion, WatchedFolder }
 
@@ -7,6 +7,3 @@ export const useWatchedFolders = () => useItems(watching['watching.list'], { wat
 
 /** Folders of the node's machine that could be watched. */
 export const useFolderSuggestions = () => useItems(watching['watching.suggest'], { fresh: true })
-
-export const useWatch = () => useWrite(watching['watching.set'], { onSettled: useReload('watched-folders') })
-export const useUnwatch = () => useWrite(watching['watching.remove'], { onSettled: useReload('watched-folders') })

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useEffect, useId, useRef } from 'react'
 import { useIntl } from 'react-intl'
-import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../node-core/contract/api/library/snippets.ts'
+import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS, snippets } from '../../../node-core/contract/api/library/snippets.ts'
 import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import { type ConversationId, toBase32 } from '../../../node-core/contract/ids.ts'
 import { useDraft } from '../../app/drafts-context.tsx'
@@ -9,7 +9,9 @@ import { useRandom } from '../../app/random-context.tsx'
 import { isMac } from '../../app/shell/is-mac.ts'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import { Field } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { limitOf } from '../../components/forms/limits.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { useCapture } from '../../queries/library/snippets.ts'
@@ -27,14 +29,22 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
   const text = useText()
   const intl = useIntl()
   const random = useRandom()
-  const [field, name, tagging] = [useId(), useId(), useId()]
+  const field = useId()
   const [words, setWords] = useDraft('snippet')
   const [title, setTitle] = useDraft('snippet title')
   const [tags, setTags] = useDraft('snippet tags')
   const toast = useToast()
   const area = useRef<HTMLTextAreaElement>(null)
-  const capture = useCapture()
-  const { isPending: busy, failureCount } = capture
+  const capture = useCapture({
+    answered({ id }, sent) {
+      // Clear only if no new draft was started, and do it first: a draft blocks the window from closing.
+      if (key === sent.key) for (const set of [setWords, setTitle, setTags]) set('')
+      if (!area.current) return toast({ words: text('capture.kept'), link: { to: `/c/${id}`, words: text('capture.open') } })
+      area.current.focus()
+      kept(id)
+    },
+  })
+  const busy = capture.isPending
   const empty = words.trim() === ''
   const long = words.length > MAX_SNIPPET_LENGTH
 
@@ -48,19 +58,8 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
   const keep = () => {
     if (empty || long || busy) return
     key ??= toBase32(random(16))
-    const sent = key
     const given = title.trim() === '' ? {} : { title: title.trim() }
-    // `mutate` callbacks do not run after unmount, so use the promise.
-    capture.mutateAsync({ text: words, ...given, tags: tagsIn(tags), key }).then(
-      ({ id }) => {
-        // Clear only if no new draft was started, and do it first: a draft blocks the window from closing.
-        if (key === sent) for (const set of [setWords, setTitle, setTags]) set('')
-        if (!area.current) return toast({ words: text('capture.kept'), link: { to: `/c/${id}`, words: text('capture.open') } })
-        area.current.focus()
-        kept(id)
-      },
-      () => undefined, // The form shows the error.
-    )
+    void capture.run({ text: words, ...given, tags: tagsIn(tags), key })
   }
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.nativeEvent.isComposing) return
@@ -73,7 +72,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
     }
   }
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={handleSubmit(keep)} onKeyDown={onKeyDown}>
+    <PlainForm className={`${fields.form} ${css.form}`} onSubmit={keep} onKeyDown={onKeyDown}>
       <label htmlFor={field} className="visually-hidden">
         {text('capture.text')}
       </label>
@@ -88,38 +87,25 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
         value={words}
         onChange={({ target }) => write(setWords, target.value)}
       />
-      <label htmlFor={name}>{text('capture.name')}</label>
-      <input
-        id={name}
-        className={fields.field}
-        dir="auto"
-        autoComplete="off"
-        maxLength={1000}
+      <Field
+        label={text('capture.name')}
+        limit={limitOf(snippets['library.capture'], 'title')}
         readOnly={busy}
         value={title}
         onChange={({ target }) => write(setTitle, target.value)}
       />
-      <label htmlFor={tagging}>{text('capture.tags')}</label>
-      <input
-        id={tagging}
-        className={fields.field}
-        dir="auto"
-        autoComplete="off"
-        readOnly={busy}
-        value={tags}
-        onChange={({ target }) => write(setTags, target.value)}
-      />
+      <Field label={text('capture.tags')} readOnly={busy} value={tags} onChange={({ target }) => write(setTags, target.value)} />
       {long && (
         <Notice kind="warning">
           <p>{text('capture.long', { most: intl.formatNumber(MAX_SNIPPET_LENGTH) })}</p>
         </Notice>
       )}
-      {busy && failureCount > 0 && (
+      {capture.isRetrying && (
         <Notice kind="warning">
           <p>{text('capture.waits')}</p>
         </Notice>
       )}
-      {capture.error && <ErrorNotice error={capture.error} />}
+      <ErrorNotice error={capture.error} />
       <div className={css.foot}>
         <Button
           type="submit"
@@ -132,6 +118,6 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
         </Button>
         {close && <Button onClick={close}>{text('capture.close')}</Button>}
       </div>
-    </form>
+    </PlainForm>
   )
 }

@@ -1,15 +1,18 @@
 /** Progress of uploads and running imports. */
 import { useIntl } from 'react-intl'
+import { imports } from '../../../node-core/contract/api/library/imports.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import { type Upload, unreadable } from '../../app/uploads/uploads.ts'
 import { useUploads } from '../../app/uploads/uploads-context.tsx'
 import { Button } from '../../components/button.tsx'
+import { errorText } from '../../components/errors.ts'
 import { formatBytes } from '../../components/format/bytes.ts'
 import { timeLeft } from '../../components/format/time-left.ts'
-import { ErrorNotice, errorText } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { type ImportProgress, useImportProgress } from '../../queries/library/import-progress.ts'
-import { type ImportRun, isInProgress, useCancelImport, useImports } from '../../queries/library/imports.ts'
+import { type ImportRun, isInProgress, useImports } from '../../queries/library/imports.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './active-imports.module.css'
 
 /** Renders nothing when idle. */
@@ -82,18 +85,18 @@ function SentUpload({ upload }: { upload: Upload }) {
 /** A running or queued import. */
 export function RunningImport({ run, followed = true }: { run: ImportRun; followed?: boolean }) {
   const text = useText()
-  const cancel = useCancelImport()
+  const cancel = useWrite(imports['imports.cancel'])
   const progress = useImportProgress(run.id, followed)
   const phase = progress?.phase ?? run.state
   const part = progress?.totalBytes ? Math.min(1, progress.bytes / progress.totalBytes) : undefined
   const facts = useFacts(phase, progress)
   return (
-    <Item name={run.name} cancel={() => cancel.mutate({ import: run.id })} stopping={cancel.isPending} facts={facts}>
+    <Item name={run.name} cancel={() => cancel.run({ import: run.id })} stopping={cancel.isPending} facts={facts}>
       <Progress label={text('imports.progress', { name: run.name })} part={phase === 'waiting' ? 0 : part} />
       <p className="visually-hidden" role="status">
         {milestone(phase, part, text)}
       </p>
-      {cancel.error && <ErrorNotice error={cancel.error} />}
+      <ErrorNotice error={cancel.error} />
     </Item>
   )
 }

@@ -6,12 +6,12 @@ import { useIsOwnComputer } from '../../app/own-computer.ts'
 import { Button } from '../../components/button.tsx'
 import { CodeLine } from '../../components/command.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { Select } from '../../components/forms/fields.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
-import { Select } from '../../components/social/controls.tsx'
-import { useWrite } from '../../queries/api.ts'
 import { useSources } from '../../queries/library/sources.ts'
 import { useStatus } from '../../queries/status.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './extension-installation.module.css'
 
 /** A page cannot link to these addresses, so the user copies them. */
@@ -70,21 +70,21 @@ export function Installation() {
           onChange={({ target }) => setBrowser(target.value as Browser)}
         />
       </div>
-      {folder.error && <ErrorNotice error={folder.error} />}
+      <ErrorNotice error={folder.error} />
       <ol className={css.steps}>
         <li>
           {!usesFolder ? (
             download
-          ) : folder.data ? (
+          ) : folder.answer ? (
             <>
               <p role="status">{text('imports.extension.written')}</p>
-              <Copyable line={folder.data.path} />
+              <Copyable line={folder.answer.path} />
             </>
           ) : (
             <>
               <p>{text('imports.extension.write.lead')}</p>
               <Actions>
-                <Button kind="primary" disabled={folder.isPending} onClick={() => folder.mutate({})}>
+                <Button kind="primary" aria-busy={folder.isPending} onClick={() => folder.run({})}>
                   {text('imports.extension.write')}
                 </Button>
               </Actions>

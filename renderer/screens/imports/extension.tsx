@@ -7,7 +7,7 @@ import { CodeLine } from '../../components/command.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Page as Frame } from '../../components/page.tsx'
 import { Actions, Page, PageSection } from '../../components/parts.tsx'
-import { useWrite } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Installation } from './extension-installation.tsx'
 
 export default function Extension({ pairing }: { pairing: string | undefined }) {
@@ -26,7 +26,7 @@ function Confirmation({ pairing }: { pairing: string }) {
   const pair = useWrite(extensionPairing['tokens.pair'])
   return (
     <PageSection title={text('extension.confirm')}>
-      {pair.isSuccess ? (
+      {pair.isDone ? (
         <Notice>
           <p role="status">{text('extension.connected')}</p>
         </Notice>
@@ -37,15 +37,15 @@ function Confirmation({ pairing }: { pairing: string }) {
           <Actions>
             <Button
               kind="primary"
-              disabled={pair.isPending}
-              onClick={() => pair.mutate({ name: text('extension.title'), key: pairing })}
+              aria-busy={pair.isPending}
+              onClick={() => pair.run({ name: text('extension.title'), key: pairing })}
             >
               {text('extension.allow')}
             </Button>
           </Actions>
         </>
       )}
-      {pair.error && <ErrorNotice error={pair.error} />}
+      <ErrorNotice error={pair.error} />
       <p>
         <Link href="/settings/api">{text('extension.revoke')}</Link>
       </p>

@@ -1,19 +1,15 @@
-import { useState } from 'react'
 import { useIntl } from 'react-intl'
-import { programNames } from '../../../node-core/contract/api/library/watching.ts'
+import { programNames, watching } from '../../../node-core/contract/api/library/watching.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
-import { useFolderSuggestions, useWatch } from '../../queries/library/watching.ts'
+import type { Call } from '../../client.ts'
+import { ActionButton } from '../../components/forms/action-button.tsx'
+import { useFolderSuggestions } from '../../queries/library/watching.ts'
 import css from './watched-folders.module.css'
 
 /** Offers to watch the session folders of all agent programs on this computer, in one press. */
 export function KeepSessions() {
   const text = useText()
   const intl = useIntl()
-  const watch = useWatch()
-  const [isBusy, setBusy] = useState(false)
-  const [error, setError] = useState<unknown>()
   const found = useFolderSuggestions().data?.filter(({ kind, sessions }) => kind === 'sessions' && sessions > 0) ?? []
   if (found.length === 0) return null
   const offered = found.filter(({ watched }) => !watched)
@@ -21,12 +17,12 @@ export function KeepSessions() {
   const programs = intl.formatList([...new Set(named.map(({ program }) => programNames[program]))])
   const count = named.reduce((sum, { sessions }) => sum + sessions, 0)
 
-  async function keepAll(): Promise<void> {
-    setBusy(true)
-    setError(undefined)
+  async function keepAll(call: Call): Promise<void> {
     // A folder that cannot be read does not hold up the others.
-    for (const { path, kind } of offered) await watch.mutateAsync({ path, kind, given: false }).catch(setError)
-    setBusy(false)
+    const errors: unknown[] = []
+    for (const { path, kind } of offered)
+      await call(watching['watching.set'], { path, kind, given: false }).catch((error) => errors.push(error))
+    if (errors.length > 0) throw errors[0]
   }
 
   return (
@@ -37,13 +33,10 @@ export function KeepSessions() {
         <>
           <p className={css.soft}>{text('imports.keep.why')}</p>
           <div>
-            <Button kind="primary" disabled={isBusy} onClick={keepAll}>
-              {text('imports.keep.start')}
-            </Button>
+            <ActionButton kind="primary" label={text('imports.keep.start')} action={keepAll} />
           </div>
         </>
       )}
-      {error !== undefined && <ErrorNotice error={error} />}
     </section>
   )
 }

@@ -1,55 +1,40 @@
-import { useId, useState } from 'react'
+import { useState } from 'react'
+import { watching } from '../../../node-core/contract/api/library/watching.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
-import fields from '../../components/forms/fields.module.css'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
+import { Checkbox, Select } from '../../components/forms/fields.tsx'
 import { FolderField } from '../../components/forms/folder-field.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import type { useWatch } from '../../queries/library/watching.ts'
-import css from './watched-folders.module.css'
+import { Form } from '../../components/forms/form.tsx'
 
 /** A form for watching a custom folder on the node's machine. */
-export function OtherFolder({ watch }: { watch: ReturnType<typeof useWatch> }) {
+export function OtherFolder() {
   const text = useText()
-  const what = useId()
   const [path, setPath] = useState('')
   const [kind, setKind] = useState<'sessions' | 'exports'>('sessions')
-  const [given, setGiven] = useState(false)
-  const save = handleSubmit(() => {
-    if (path.trim() !== '') watch.mutate({ path: path.trim(), kind, given }, { onSuccess: () => setPath('') })
-  })
   return (
-    <details className={css.other}>
-      <summary>{text('imports.watch.other')}</summary>
-      <form className={fields.form} onSubmit={save}>
+    <Disclosure title={text('imports.watch.other')}>
+      <Form
+        keep
+        kind="plain"
+        submit={text('imports.watch.start.exports')}
+        disabled={path.trim() === ''}
+        action={(call, _, data) => call(watching['watching.set'], { path: path.trim(), kind, given: data.has('given') })}
+        done={() => setPath('')}
+      >
         <FolderField
           label={text('imports.watch.folder')}
           hint={text('imports.watch.folder.hint')}
           value={path}
           change={setPath}
         />
-        <label htmlFor={what}>{text('imports.watch.kind')}</label>
-        <select
-          id={what}
-          className={fields.field}
-          autoComplete="off"
+        <Select
+          label={text('imports.watch.kind')}
           value={kind}
           onChange={({ target }) => setKind(target.value === 'exports' ? 'exports' : 'sessions')}
-        >
-          <option value="sessions">{text('imports.watch.kind.sessions')}</option>
-          <option value="exports">{text('imports.watch.kind.exports')}</option>
-        </select>
-        {kind === 'exports' && (
-          <label className={css.check}>
-            <input type="checkbox" autoComplete="off" checked={given} onChange={({ target }) => setGiven(target.checked)} />
-            <span>{text('imports.watch.given')}</span>
-          </label>
-        )}
-        <div>
-          <Button type="submit" disabled={path.trim() === '' || watch.isPending}>
-            {text('imports.watch.start.exports')}
-          </Button>
-        </div>
-      </form>
-    </details>
+          options={(['sessions', 'exports'] as const).map((one) => [one, text(`imports.watch.kind.${one}`)])}
+        />
+        {kind === 'exports' && <Checkbox label={text('imports.watch.given')} name="given" />}
+      </Form>
+    </Disclosure>
   )
 }

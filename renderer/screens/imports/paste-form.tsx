@@ -1,4 +1,3 @@
-import { useMutation } from '@tanstack/react-query'
 import { ClipboardPaste } from 'lucide-react'
 import { type ReactNode, useDeferredValue, useMemo, useState } from 'react'
 import { Link } from 'wouter'
@@ -10,15 +9,17 @@ import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers
 import { speakerChoices } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useIsAway } from '../../app/offline-context.tsx'
 import { openInvite } from '../../app/open-invite.ts'
 import { pastedText, readClipboard } from '../../app/pasted-text.ts'
 import { Button } from '../../components/button.tsx'
+import { TextArea } from '../../components/forms/fields.tsx'
 import { useIsTouch } from '../../components/hooks/use-media.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { TextArea } from '../../components/social/controls.tsx'
 import { isUnsent } from '../../offline/social/unsent.ts'
 import { useRead } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { usePublicLinkWarning } from './copy-steps.tsx'
 import css from './paste-form.module.css'
 import { SpeakerQuestion } from './speaker-question.tsx'
@@ -53,19 +54,21 @@ export function PasteForm({
   const [chosen, setChosen] = useState<SpeakerAnswer>()
   const isOffered = choices.some(({ speakers }) => speakers.some(({ label }) => label === chosen?.me))
   const answer = isOffered ? chosen : choices.length > 0 ? { document: true } : undefined
-  const save = useMutation({
-    mutationFn: () =>
+  const save = useWrite(
+    (_, given: string) =>
       // Pasting one chat asks for it, even if it was deleted.
       client.upload(
         capture['captures.paste'],
         { ...answer, keepDeleted: false, ...(isPrivate && { private: true }) },
-        new Blob([pasted]),
+        new Blob([given]),
       ),
-    onSuccess(result) {
-      setPasted('')
-      if (!isUnsent(result) && result.id) saved?.(result.id)
+    {
+      // A phone's paste says below that it waits.
+      reload: !useIsAway(),
+      answered: (_, given) => setPasted((now) => (now === given ? '' : now)),
+      done: (result) => !isUnsent(result) && result.id && saved?.(result.id),
     },
-  })
+  )
   const isTouch = useIsTouch()
   const [hasNoClipboard, setNoClipboard] = useState(false)
   async function paste(): Promise<void> {
@@ -91,20 +94,20 @@ export function PasteForm({
             {text('extension.paste.button')}
           </Button>
         ) : (
-          <Button kind={kind} disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
+          <Button kind={kind} disabled={save.isPending || pasted.trim() === ''} onClick={() => save.run(pasted)}>
             {text('extension.paste.save')}
           </Button>
         )}
       </Actions>
-      {hasNoClipboard && pasted.trim() === '' && !save.data && <p role="status">{text('extension.paste.empty')}</p>}
-      {save.error && <ErrorNotice error={save.error} />}
-      {save.data &&
-        (isUnsent(save.data) ? (
+      {hasNoClipboard && pasted.trim() === '' && !save.answer && <p role="status">{text('extension.paste.empty')}</p>}
+      <ErrorNotice error={save.error} />
+      {save.answer &&
+        (isUnsent(save.answer) ? (
           <Notice>
             <p role="status">{text('phone.paste')}</p>
           </Notice>
         ) : (
-          <Saved {...save.data}>{save.data.id && !isPrivate && actions?.(save.data.id)}</Saved>
+          <Saved {...save.answer}>{save.answer.id && !isPrivate && actions?.(save.answer.id)}</Saved>
         ))}
     </div>
   )

@@ -5,7 +5,8 @@ import { useCapability } from '../../app/session/session-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { sourceName } from '../../components/format/source-name.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useRead, useWrite } from '../../queries/api.ts'
+import { useRead } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './imports.module.css'
 
 /** The share links that wait to be opened in a browser with the extension. */
@@ -30,13 +31,13 @@ export function RefusedLinks() {
               <small dir="ltr">{url}</small>
               {isPrivate && <small>{text('extension.refused.private')}</small>}
             </div>
-            <Button kind="quiet" onClick={() => forget.mutate({ url })}>
+            <Button kind="quiet" onClick={() => forget.run({ url })}>
               {text('extension.refused.forget')}
             </Button>
           </li>
         ))}
       </ul>
-      {forget.error && <ErrorNotice error={forget.error} />}
+      <ErrorNotice error={forget.error} />
     </section>
   )
 }

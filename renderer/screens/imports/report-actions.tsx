@@ -1,18 +1,20 @@
 import { useState } from 'react'
+import { imports } from '../../../node-core/contract/api/library/imports.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { ActionButton } from '../../components/forms/action-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
-import { type ImportReport, type ImportRun, useResumeImport, useUndoImport } from '../../queries/library/imports.ts'
+import type { ImportReport, ImportRun } from '../../queries/library/imports.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './report.module.css'
 
 /** Actions for a finished import. */
 export function ReportActions({ run, report }: { run: ImportRun; report: ImportReport | undefined }) {
   const text = useText()
-  const resume = useResumeImport()
-  const undo = useUndoImport()
+  const undo = useWrite(imports['imports.undo'], { done: () => setAsking(false) })
   const [asking, setAsking] = useState(false)
   const stopped = run.state === 'cancelled' || run.state === 'interrupted'
   const json = report && `${JSON.stringify(report, null, 2)}\n`
@@ -23,9 +25,11 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
   return (
     <div className={css.actions}>
       {stopped && (
-        <Button kind="primary" disabled={resume.isPending} onClick={() => resume.mutate({ import: run.id })}>
-          {text('imports.resume')}
-        </Button>
+        <ActionButton
+          kind="primary"
+          label={text('imports.resume')}
+          action={(call) => call(imports['imports.resume'], { import: run.id })}
+        />
       )}
       {(stopped || run.state === 'done') && <Button onClick={() => setAsking(true)}>{text('imports.undo')}</Button>}
       {json && (
@@ -36,14 +40,13 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
           <CopyButton content={json} what={text('imports.report.copy')} />
         </span>
       )}
-      {resume.error && <ErrorNotice error={resume.error} />}
       {asking && (
         <Confirm
           title={text('imports.undo.title')}
           action={text('imports.undo')}
           danger
           busy={undo.isPending}
-          confirm={() => undo.mutate({ import: run.id }, { onSuccess: close })}
+          confirm={() => undo.run({ import: run.id })}
           close={close}
         >
           <ul className={css.undo}>
@@ -53,7 +56,7 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
             <li>{text('imports.undo.notes')}</li>
             <li>{text('imports.undo.again')}</li>
           </ul>
-          {undo.error && <ErrorNotice error={undo.error} />}
+          <ErrorNotice error={undo.error} />
         </Confirm>
       )}
     </div>

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useLocation } from 'wouter'
+import { imports } from '../../../node-core/contract/api/library/imports.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers.ts'
 import type { SpeakerChoice } from '../../../node-core/text/speaker-labels.ts'
@@ -7,7 +8,7 @@ import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { useResumeImport, useUndoImport } from '../../queries/library/imports.ts'
+import { useWrite } from '../../queries/write.ts'
 import css from './paste-form.module.css'
 import { SpeakerQuestion } from './speaker-question.tsx'
 
@@ -15,16 +16,14 @@ import { SpeakerQuestion } from './speaker-question.tsx'
 export function Unanswered({ id, choices }: { id: ImportId; choices: readonly SpeakerChoice[] }) {
   const text = useText()
   const [, navigate] = useLocation()
-  const [resume, discard] = [useResumeImport(), useUndoImport()]
+  // The answer replaces this import, so this screen may be gone before it arrives.
+  const here = `/import/${id}`
+  const leave = (to: string) => location.pathname === here && navigate(to, { replace: true })
+  const resume = useWrite(imports['imports.resume'], { answered: (run) => leave(`/import/${run.id}`) })
+  const discard = useWrite(imports['imports.undo'], { answered: () => leave('/import') })
   const hasSpeakers = choices.length > 0
   const [answer, setAnswer] = useState<SpeakerAnswer | undefined>(hasSpeakers ? undefined : { document: true })
   const error = resume.error ?? discard.error
-  // The answer replaces this import, so this screen may be gone before a callback of `mutate` would run.
-  const add = () =>
-    resume.mutateAsync({ import: id, ...answer }).then(
-      (run) => navigate(`/import/${run.id}`, { replace: true }),
-      () => {},
-    )
   return (
     <div className={css.form}>
       {hasSpeakers ? (
@@ -33,23 +32,14 @@ export function Unanswered({ id, choices }: { id: ImportId; choices: readonly Sp
         <p>{text('imports.speakers.none')}</p>
       )}
       <Actions>
-        <Button kind="primary" disabled={!answer || resume.isPending} onClick={() => void add()}>
+        <Button kind="primary" disabled={!answer || resume.isPending} onClick={() => resume.run({ import: id, ...answer })}>
           {text(hasSpeakers ? 'extension.paste.save' : 'imports.speakers.whole')}
         </Button>
-        <Button
-          kind="quiet"
-          disabled={discard.isPending}
-          onClick={() =>
-            discard.mutateAsync({ import: id }).then(
-              () => navigate('/import'),
-              () => {},
-            )
-          }
-        >
+        <Button kind="quiet" aria-busy={discard.isPending} onClick={() => discard.run({ import: id })}>
           {text('app.cancel')}
         </Button>
       </Actions>
-      {error && <ErrorNotice error={error} />}
+      <ErrorNotice error={error} />
     </div>
   )
 }

@@ -1,6 +1,6 @@
 import { useId } from 'react'
 import { useIntl } from 'react-intl'
-import { programNames } from '../../../node-core/contract/api/library/watching.ts'
+import { programNames, watching } from '../../../node-core/contract/api/library/watching.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
@@ -10,11 +10,10 @@ import { Entries, Entry, EntryFact } from '../../components/parts.tsx'
 import {
   type FolderSuggestion,
   useFolderSuggestions,
-  useUnwatch,
-  useWatch,
   useWatchedFolders,
   type WatchedFolder,
 } from '../../queries/library/watching.ts'
+import { useWrite } from '../../queries/write.ts'
 import { OtherFolder } from './other-folder.tsx'
 import css from './watched-folders.module.css'
 
@@ -24,8 +23,8 @@ export function WatchedFolders() {
   const heading = useId()
   const { data: folders } = useWatchedFolders()
   const { data: suggestions } = useFolderSuggestions()
-  const watch = useWatch()
-  const unwatch = useUnwatch()
+  const watch = useWrite(watching['watching.set'])
+  const unwatch = useWrite(watching['watching.remove'])
   // No data without permission or while offline.
   if (!folders || !suggestions) return null
   const nameOf = ({ path }: { path: string }): string => {
@@ -48,7 +47,7 @@ export function WatchedFolders() {
               key={folder.path}
               folder={folder}
               name={nameOf(folder)}
-              stop={() => unwatch.mutate({ path: folder.path })}
+              stop={() => unwatch.run({ path: folder.path })}
               busy={unwatch.isPending}
             />
           ))}
@@ -57,14 +56,14 @@ export function WatchedFolders() {
               key={one.path}
               offer={one}
               name={nameOf(one)}
-              start={() => watch.mutate({ path: one.path, kind: one.kind, given: false })}
+              start={() => watch.run({ path: one.path, kind: one.kind, given: false })}
               busy={watch.isPending}
             />
           ))}
         </Entries>
       )}
-      {(watch.error ?? unwatch.error) && <ErrorNotice error={watch.error ?? unwatch.error} />}
-      <OtherFolder watch={watch} />
+      <ErrorNotice error={watch.error ?? unwatch.error} />
+      <OtherFolder />
     </section>
   )
 }

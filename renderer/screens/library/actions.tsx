@@ -1,12 +1,11 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { lazy, type ReactNode, Suspense, useCallback, useState } from 'react'
-import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { ConfirmDeletion } from '../../components/deleting/confirm-deletion.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
-import { cachedSummary, useDelete, useSetFlags } from '../../queries/library/conversations.ts'
+import { cachedSummary, useDeleteConversation, useEditConversation } from '../../queries/library/conversations.ts'
 import type { Entry } from './entries.ts'
 
 const menu = lazyComponent(() => import('./row-menu.tsx'))
@@ -32,17 +31,24 @@ export interface Actions {
 }
 
 /** Row actions. `gone` is called when an action may remove or move a row. */
-export function useActions(parts: {
-  open: ConversationId | undefined
-  tell: (status: StatusMessage) => void
-  gone: () => void
-}): Actions {
-  const { open, tell, gone } = parts
+export function useActions({ tell, gone }: { tell: (status: StatusMessage) => void; gone: () => void }): Actions {
   const text = useText()
   const queries = useQueryClient()
-  const [, go] = useLocation()
-  const { mutate: mark } = useSetFlags()
-  const remove = useDelete()
+  const { run: undo } = useEditConversation({ answered: () => tell({ words: text('library.told.undone') }) })
+  const { run: mark } = useEditConversation({
+    answered(_, { conversation, starred, archived }) {
+      if (archived === undefined) return tell({ words: text(starred ? 'library.told.starred' : 'library.told.unstarred') })
+      tell({
+        words: text(archived ? 'library.told.archived' : 'library.told.unarchived'),
+        undo: () => undo({ conversation, archived: !archived }),
+      })
+    },
+  })
+  const remove = useDeleteConversation(() => {
+    setAsked(undefined)
+    tell({ words: text('library.told.deleted') })
+    gone()
+  })
   const [over, setOver] = useState<{ entry: Entry; button: HTMLElement }>()
   // Stays mounted after first use, so it can restore focus on close.
   const [used, setUsed] = useState(false)
@@ -52,53 +58,22 @@ export function useActions(parts: {
   const [shared, setShared] = useState<ConversationId>()
   const stateOf = useCallback((entry: Entry) => cachedSummary(queries, entry.id) ?? entry.summary, [queries])
 
-  const star = useCallback(
-    (entry: Entry) => {
-      const starred = !stateOf(entry)?.starred
-      mark({ id: entry.id, starred })
-      tell({ words: text(starred ? 'library.told.starred' : 'library.told.unstarred') })
-      gone()
-    },
-    [mark, stateOf, tell, text, gone],
-  )
-  const archive = useCallback(
-    (entry: Entry) => {
-      const archived = !stateOf(entry)?.archived
-      mark({ id: entry.id, archived })
-      tell({
-        words: text(archived ? 'library.told.archived' : 'library.told.unarchived'),
-        undo: () => {
-          mark({ id: entry.id, archived: !archived })
-          tell({ words: text('library.told.undone') })
-        },
-      })
-      gone()
-    },
-    [mark, stateOf, tell, text, gone],
-  )
   const press = useCallback(
     (key: string, entry: Entry) => {
-      if (key === 's') star(entry)
-      else if (key === 'e') archive(entry)
-      else if (key === 'Delete' || key === 'Backspace') setAsked(entry)
+      if (key === 's' || key === 'e') {
+        const name = key === 's' ? 'starred' : 'archived'
+        void mark({ conversation: entry.id, [name]: !stateOf(entry)?.[name] })
+        gone()
+      } else if (key === 'Delete' || key === 'Backspace') setAsked(entry)
       else return false
       return true
     },
-    [star, archive],
+    [mark, stateOf, gone],
   )
   const openMenu = useCallback((entry: Entry, button: HTMLElement) => {
     setUsed(true)
     setOver({ entry, button })
   }, [])
-  const erase = (entry: Entry) =>
-    remove.mutate(entry.id, {
-      onSuccess: () => {
-        setAsked(undefined)
-        tell({ words: text('library.told.deleted') })
-        if (entry.id === open) go('/')
-        gone()
-      },
-    })
 
   const now = over && stateOf(over.entry)
   const element = (
@@ -132,7 +107,7 @@ export function useActions(parts: {
           conversations={[asked]}
           busy={remove.isPending}
           error={remove.error}
-          confirm={() => erase(asked)}
+          confirm={() => remove.run(asked.id)}
           close={() => setAsked(undefined)}
         />
       )}

@@ -1,6 +1,5 @@
-import { useMutation } from '@tanstack/react-query'
 import { Archive, ArchiveRestore, Download, FolderInput, Lock, LockOpen, type LucideIcon, Trash2 } from 'lucide-react'
-import { useState } from 'react'
+import { useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { chosenExports } from '../../../node-core/contract/api/library/exports.ts'
@@ -9,16 +8,19 @@ import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import type { Call } from '../../client.ts'
 import { Button, IconButton } from '../../components/button.tsx'
 import { ConfirmDeletion } from '../../components/deleting/confirm-deletion.tsx'
 import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import { LimitNote } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../components/save-file.ts'
 import type { MessageId } from '../../messages/shape.ts'
-import { useReload } from '../../queries/api.ts'
 import { useProjectsApply } from '../../queries/applies.ts'
+import type { Work } from '../../queries/write.ts'
+import { useWrite } from '../../queries/write.ts'
 import { saveMarkdown } from '../reader/copy/save-markdown.ts'
 import css from './bulk-bar.module.css'
 import type { Entry } from './entries.ts'
@@ -36,38 +38,36 @@ interface BulkBarProps {
 export default function BulkBar({ selected, open, deselect, isSelectingAll, selectAll, done }: BulkBarProps) {
   const text = useText()
   const client = useClient()
-  const { call } = client
-  const reload = useReload('tags', 'facets', 'conversations')
   const [, go] = useLocation()
   const [tag, setTag] = useState('')
   const [confirming, setConfirming] = useState(false)
   const [asked, ask] = useState<ProjectAction>()
-  const { mutate, isPending, error } = useMutation({
-    mutationFn: async (action: (id: ConversationId) => Promise<unknown>) => {
+  const field = useRef<HTMLInputElement>(null)
+  const { run, isPending, error } = useWrite(
+    async (call, action: Work<ConversationId, unknown>) => {
       for (const { id } of selected) {
-        await action(id)
+        await action(call, id)
         deselect(id)
       }
     },
-    onSuccess: done,
-    onSettled: () => void reload(),
-  })
-  const remove = async (conversation: ConversationId) => {
+    { done },
+  )
+  const remove = async (call: Call, conversation: ConversationId) => {
     await call(conversations['conversations.delete'], { conversation })
     if (conversation === open) go('/')
   }
   const hasProjects = useProjectsApply()
   const count = selected.length
-  const saving = useMutation({
-    mutationFn() {
+  const saving = useWrite(
+    () => {
       const [only] = selected
       if (only && count === 1) return saveMarkdown(client, only.id, only.title ?? '')
       const input = { conversations: selected.map(({ id }) => id) }
       const download = (signal: AbortSignal) => client.download(chosenExports['export.selection'], input, signal)
       return saveFile('vivim-export.zip', download, new AbortController())
     },
-    onSuccess: (saved) => saved && done(),
-  })
+    { reload: false, done: (saved) => saved && done() },
+  )
   const disabled = isPending || isSelectingAll || saving.isPending || count === 0
   const archived = count === 0 || selected.some(({ summary }) => !summary?.archived)
   const isPrivate = count > 0 && selected.every(({ summary }) => summary?.private)
@@ -84,33 +84,38 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
       <Button kind="quiet" disabled={isPending} onClick={selectAll}>
         {text('library.bulk.all')}
       </Button>
-      <form onSubmit={handleSubmit(() => mutate((target) => call(notes['tags.add'], { target, tag: tag.trim() })))}>
+      <PlainForm
+        className=""
+        busy={disabled}
+        onSubmit={() => run((call, target) => call(notes['tags.add'], { target, tag: tag.trim() }))}
+      >
         <input
+          ref={field}
           className={fields.field}
           dir="auto"
           aria-label={text('library.filter.tag')}
           placeholder={text('library.filter.tag')}
-          maxLength={MAX_TAG_LENGTH}
           value={tag}
           onChange={(event) => setTag(event.target.value)}
         />
         <Button type="submit" disabled={disabled || !tag.trim()}>
           {text('reader.tag.add')}
         </Button>
-      </form>
+      </PlainForm>
+      <LimitNote field={field} limit={MAX_TAG_LENGTH} />
       <div className={css.actions}>
         {action(archived ? 'library.archive' : 'library.unarchive', archived ? Archive : ArchiveRestore, () =>
-          mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived })),
+          run((call, conversation) => call(conversations['conversations.edit'], { conversation, archived })),
         )}
         {hasProjects && action('projects.move', FolderInput, () => ask('move'))}
         {isPrivate
           ? action('projects.lift', LockOpen, () => ask('lift'))
           : action('projects.private.make', Lock, () => ask('private'))}
-        {action('library.bulk.export', Download, () => saving.mutate())}
+        {action('library.bulk.export', Download, () => saving.run())}
         {action('library.delete', Trash2, () => setConfirming(true))}
       </div>
-      {error && <ErrorNotice error={error} />}
-      {saving.error && <ErrorNotice error={saving.error} />}
+      <ErrorNotice error={error} />
+      <ErrorNotice error={saving.error} />
       {asked && (
         <ProjectDialog action={asked} conversations={selected.map(({ id }) => id)} done={done} close={() => ask(undefined)} />
       )}
@@ -120,7 +125,7 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
           close={() => setConfirming(false)}
           confirm={() => {
             setConfirming(false)
-            mutate(remove)
+            void run(remove)
           }}
         />
       )}

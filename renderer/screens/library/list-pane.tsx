@@ -58,7 +58,7 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
   const gone = useCallback(() => {
     left.current = true
   }, [])
-  const actions = useActions({ open, tell, gone })
+  const actions = useActions({ tell, gone })
 
   // On phones, refocus the list when the conversation closes.
   const before = useRef(open)

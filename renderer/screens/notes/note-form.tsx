@@ -1,36 +1,33 @@
-import type { ReactNode } from 'react'
+import { useRef } from 'react'
+import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import { LimitNote } from '../../components/forms/fields.tsx'
+import { PlainForm } from '../../components/forms/form.tsx'
+import { limitOf } from '../../components/forms/limits.ts'
 import css from '../../components/forms/note-editor.module.css'
-import { errorText } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { useSavedDraft, withoutSaved } from '../../queries/drafts.ts'
-
-/** The node's note limit, in characters. */
-const longest = 100_000
-
-interface NoteFormProps {
-  readonly busy: boolean
-  readonly error: Error | null
-  /** Called with non-empty text. The field keeps it until `kept` is called. */
-  readonly save: (text: string, kept: () => void) => void
-}
+import { useWriteNote } from '../../queries/library/notes.ts'
+import { useWrite } from '../../queries/write.ts'
 
 /** A new-note form. Ctrl/⌘ Enter saves. */
-export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
+export function NoteForm() {
   const text = useText()
   const [value = '', setValue] = useSavedDraft('note')
   const words = value.trim()
-  const submit = () => {
-    if (words) save(words, () => setValue(withoutSaved(value)))
-  }
+  const field = useRef<HTMLTextAreaElement>(null)
+  const writeNote = useWriteNote()
+  const write = useWrite((call, written: string) => writeNote(call, { text: written.trim() }), {
+    answered: (_, written) => setValue(withoutSaved(written)),
+  })
   return (
-    <form className={css.editor} onSubmit={handleSubmit(submit)}>
+    <PlainForm className={css.editor} busy={words === ''} onSubmit={() => write.run(value)}>
       <textarea
+        ref={field}
         dir="auto"
         rows={2}
         autoComplete="off"
-        maxLength={longest}
         aria-label={text('reader.note')}
         placeholder={text('reader.note')}
         value={value}
@@ -41,12 +38,13 @@ export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
           event.currentTarget.form?.requestSubmit()
         }}
       />
-      {error && <p role="alert">{errorText(error, text)}</p>}
+      <LimitNote field={field} limit={limitOf(notes['notes.create'], 'text')} />
+      <ErrorNotice error={write.error} />
       <div className={css.actions}>
-        <Button kind="quiet" type="submit" disabled={busy || words === ''}>
+        <Button kind="quiet" type="submit" disabled={words === ''} aria-busy={write.isPending}>
           {text('reader.save')}
         </Button>
       </div>
-    </form>
+    </PlainForm>
   )
 }

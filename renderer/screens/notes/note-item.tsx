@@ -10,12 +10,11 @@ import { IconButton } from '../../components/button.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { NoteEditor } from '../../components/forms/note-editor.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
-import { Confirm } from '../../components/overlays/confirm.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
-import { type Note, type Target, useDeleteNote } from '../../queries/library/notes.ts'
+import type { Note, Target } from '../../queries/library/notes.ts'
+import { DeleteNote } from './delete-note.tsx'
 import css from './notes.module.css'
 
 const hour = 3_600_000
@@ -26,7 +25,6 @@ export function NoteItem({ note, isFound }: { note: Note; isFound: boolean }) {
   const intl = useIntl()
   const now = useNow(hour)
   const toast = useToast()
-  const remove = useDeleteNote()
   const [editing, setEditing] = useState(false)
   const [asked, setAsked] = useState(false)
   const edit = useRef<HTMLButtonElement>(null)
@@ -59,17 +57,14 @@ export function NoteItem({ note, isFound }: { note: Note; isFound: boolean }) {
         )}
       </div>
       {asked && (
-        <Confirm
+        <DeleteNote
+          note={note}
           title={text('reader.note.delete.title')}
           action={text('reader.delete.confirm')}
-          danger
-          busy={remove.isPending}
-          confirm={() => remove.mutate(note, { onSuccess: () => setAsked(false) })}
           close={() => setAsked(false)}
         >
-          <p>{text('reader.note.delete.text')}</p>
-          {remove.error && <ErrorNotice error={remove.error} />}
-        </Confirm>
+          {text('reader.note.delete.text')}
+        </DeleteNote>
       )}
     </li>
   )

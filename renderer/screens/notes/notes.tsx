@@ -6,7 +6,7 @@ import { Button } from '../../components/button.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
-import { useAllNotes, useNote, useWriteNote } from '../../queries/library/notes.ts'
+import { useAllNotes, useNote } from '../../queries/library/notes.ts'
 import { NoteForm } from './note-form.tsx'
 import { NoteItem } from './note-item.tsx'
 import css from './notes.module.css'
@@ -18,16 +18,10 @@ export default function Notes() {
   const [search] = useSearchParams()
   const found = useNote(noteId.safeParse(search.get('note')).data)
   const items = found && listed ? [found, ...listed.filter(({ id }) => id !== found.id)] : listed
-  const write = useWriteNote()
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
       <PageHead title={text('notes.title')} lead={text('notes.lead')} />
-      <NoteForm
-        busy={write.isPending}
-        error={write.error}
-        // The promise settles even after unmount. Failures are shown through `error`.
-        save={(words, kept) => void write.mutateAsync({ text: words }).then(kept, () => undefined)}
-      />
+      <NoteForm />
       {error && <ErrorNotice error={error} again={() => void refetch()} />}
       {!items && !error && <Loading />}
       {items?.length === 0 && <p className={css.soft}>{text('notes.none')}</p>}

@@ -13,9 +13,9 @@ import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
+import { Checkbox } from '../../components/forms/fields.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { OutcomeText } from '../../components/outcome-line.tsx'
-import { Checkbox } from '../../components/social/controls.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useFindsLine } from '../../components/social/review/review-line.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
@@ -114,7 +114,7 @@ export function OfferRow({ offer, isNext, refusal, report, skip }: Props) {
           {findsLine}
         </p>
       )}
-      {Boolean(preview.error ?? refusal) && <ErrorNotice error={preview.error ?? refusal} />}
+      <ErrorNotice error={preview.error ?? refusal} />
       <div className={social.row}>
         <Button disabled={!data} onClick={() => setOpen(true)}>
           {text('team.offers.preview')}

@@ -1,19 +1,19 @@
 /** The sessions that wait to be shared. Nothing is sent but by the Share button, and then exactly what was previewed. */
-import { useMutation } from '@tanstack/react-query'
 import { useCallback, useState } from 'react'
 import { Link } from 'wouter'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { type Offer, team } from '../../../node-core/contract/api/social/team.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
-import { ErrorNotice, ErrorSubject, Notice } from '../../components/notice.tsx'
+import { ErrorSubject } from '../../components/errors.ts'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import social from '../../components/social/social.module.css'
 import { Back, NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
-import { useCaughtUp, useSnapshot, useWrite } from '../../queries/api.ts'
+import { useSnapshot } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { OfferRow, type RowState } from './offer-row.tsx'
 import css from './project.module.css'
 
@@ -36,8 +36,6 @@ export default function OffersScreen() {
 
 function Review({ offers }: { offers: readonly Offer[] }) {
   const text = useText()
-  const { call } = useClient()
-  const reload = useCaughtUp()
   const [end, setEnd] = useState(OFFERS_PER_REVIEW)
   const [answers, setAnswers] = useState<Record<string, 'shared' | 'skipped'>>({})
   const [states, setStates] = useState<Record<string, RowState>>({})
@@ -54,19 +52,16 @@ function Review({ offers }: { offers: readonly Offer[] }) {
   const unticked = idsWhere((state) => state?.isChecking === false && !state.input)
   const shared = Object.values(answers).filter((as) => as === 'shared').length
 
-  const skip = useWrite(team['offers.skip'], { onSuccess: (_, { conversations }) => answer(conversations, 'skipped') })
-  const share = useMutation({
-    async mutationFn(ids: readonly ConversationId[]) {
-      for (const id of ids) {
-        const input = states[id]?.input
-        if (!input) continue
-        await call(shares['shares.create'], input).then(
-          () => answer([id], 'shared'),
-          (error: unknown) => setErrors((now) => ({ ...now, [id]: error })),
-        )
-      }
-    },
-    onSettled: () => void reload(),
+  const skip = useWrite(team['offers.skip'], { answered: (_, { conversations }) => answer(conversations, 'skipped') })
+  const share = useWrite(async (call, ids: readonly ConversationId[]) => {
+    for (const id of ids) {
+      const input = states[id]?.input
+      if (!input) continue
+      await call(shares['shares.create'], input).then(
+        () => answer([id], 'shared'),
+        (error: unknown) => setErrors((now) => ({ ...now, [id]: error })),
+      )
+    }
   })
 
   return (
@@ -91,19 +86,19 @@ function Review({ offers }: { offers: readonly Offer[] }) {
             isNext={checking[0] === offer.conversation}
             refusal={errors[offer.conversation]}
             report={report}
-            skip={() => skip.mutate({ conversations: [offer.conversation] })}
+            skip={() => skip.run({ conversations: [offer.conversation] })}
           />
         ))}
       </fieldset>
       {offers.length > end && <Button onClick={() => setEnd(end + OFFERS_PER_REVIEW)}>{text('social.more')}</Button>}
-      {skip.error && <ErrorNotice error={skip.error} />}
+      <ErrorNotice error={skip.error} />
       {rows.length > 0 && (
         <div className={css.footer}>
           <p className={social.soft} role="status">
             {checking.length > 0 && text('team.offers.checking', { count: checking.length })}
           </p>
           {unticked.length > 1 && (
-            <Button disabled={share.isPending} onClick={() => skip.mutate({ conversations: unticked })}>
+            <Button disabled={share.isPending} onClick={() => skip.run({ conversations: unticked })}>
               {text('team.offers.skip-unticked')}
             </Button>
           )}
@@ -111,7 +106,7 @@ function Review({ offers }: { offers: readonly Offer[] }) {
             kind="primary"
             disabled={ticked.length === 0 || checking.length > 0}
             aria-busy={share.isPending}
-            onClick={() => share.isPending || share.mutate(ticked)}
+            onClick={() => share.isPending || share.run(ticked)}
           >
             {text('team.offers.share', { count: ticked.length })}
           </Button>

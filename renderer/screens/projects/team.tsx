@@ -6,17 +6,20 @@ import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { team } from '../../../node-core/contract/api/social/team.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { Select } from '../../components/forms/fields.tsx'
+import { Switch } from '../../components/forms/switch.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Checkbox, PagedList, Pending, Select } from '../../components/social/controls.tsx'
+import { PagedList, Pending } from '../../components/social/controls.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
 import social from '../../components/social/social.module.css'
-import { useCaughtUp, usePages, useRead, useWrite } from '../../queries/api.ts'
+import { usePages, useRead } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 
 export default function Team({ project }: { project: Project }) {
   const text = useText()
   const { id, rule, circle, assistantsSearchCircle = false, offersSummary = false, repositories } = project
   const { data, error } = useRead(circles['circles.list'], { limit: 200 })
-  const update = useWrite(projects['projects.update'], { onSuccess: useCaughtUp() })
+  const update = useWrite(projects['projects.update'])
   if (!data) return <Pending error={error} />
   const joined = data.items.filter(({ state }) => state === 'active')
   const linked = joined.find((one) => one.id === circle)
@@ -35,39 +38,33 @@ export default function Team({ project }: { project: Project }) {
   const hasRemote = repositories.some(({ remote }) => remote)
   // A project that offers its sessions needs a circle.
   const none = rule === 'offer' && linked ? [] : [['', text('team.circle.none')] as const]
-  const wanted = update.isPending ? update.variables : undefined
+  const chosen = update.pending ? update.pending.circle : linked?.id
   return (
     <>
       <Select
         label={text('team.circle')}
-        value={linked?.id ?? ''}
+        value={chosen ?? ''}
         options={[...none, ...joined.map((one) => [one.id, one.name] as const)]}
-        onChange={({ target }) => update.mutate({ project: id, circle: target.value || null })}
+        onChange={({ target }) => update.run({ project: id, circle: target.value || null })}
       />
       {!linked && <p className={social.soft}>{text('team.circle.why')}</p>}
       {linked && rule !== 'private' && (
-        <div>
-          <Checkbox
-            role="switch"
-            label={text('team.assistants')}
-            checked={wanted?.assistantsSearchCircle ?? assistantsSearchCircle}
-            onChange={({ target }) => update.mutate({ project: id, assistantsSearchCircle: target.checked })}
-          />
-          <p className={social.soft}>{text('team.assistants.more')}</p>
-        </div>
+        <Switch
+          label={text('team.assistants')}
+          more={text('team.assistants.more')}
+          checked={assistantsSearchCircle}
+          save={(call, on) => call(projects['projects.update'], { project: id, assistantsSearchCircle: on })}
+        />
       )}
       {linked && rule === 'offer' && (
-        <div>
-          <Checkbox
-            role="switch"
-            label={text('team.summary')}
-            checked={wanted?.offersSummary ?? offersSummary}
-            onChange={({ target }) => update.mutate({ project: id, offersSummary: target.checked })}
-          />
-          <p className={social.soft}>{text('team.summary.more')}</p>
-        </div>
+        <Switch
+          label={text('team.summary')}
+          more={text('team.summary.more')}
+          checked={offersSummary}
+          save={(call, on) => call(projects['projects.update'], { project: id, offersSummary: on })}
+        />
       )}
-      {update.error && <ErrorNotice error={update.error} />}
+      <ErrorNotice error={update.error} />
       {linked &&
         (hasRemote ? <Posts project={id} /> : <Empty title={text('team.posts.none')}>{text('team.posts.no-remote')}</Empty>)}
     </>
@@ -77,11 +74,11 @@ export default function Team({ project }: { project: Project }) {
 function Posts({ project }: { project: string }) {
   const text = useText()
   const pages = usePages(team['feed.of-project'], { project })
-  const { mutate: markSeen } = useWrite(team['feed.mark-project-seen'], { onSuccess: useCaughtUp() })
+  const { run: markSeen } = useWrite(team['feed.mark-project-seen'], { background: true })
   const shown = pages.items?.length
   const newest = pages.items?.[0]?.id
   useEffect(() => {
-    if (shown && newest) markSeen({ project })
+    if (shown && newest) void markSeen({ project })
   }, [shown, newest, project, markSeen])
   return (
     <PagedList pages={pages} empty={<Empty title={text('team.posts.none')}>{text('team.posts.none.text')}</Empty>}>

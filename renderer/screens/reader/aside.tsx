@@ -4,15 +4,13 @@ import { useIntl } from 'react-intl'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
-import { errorText } from '../../components/notice.tsx'
-import { Confirm } from '../../components/overlays/confirm.tsx'
-import { type Note, type Target, useDeleteNote } from '../../queries/library/notes.ts'
+import type { Note, Target } from '../../queries/library/notes.ts'
 import type { Unit } from '../../queries/library/units.ts'
 import { PassageReply } from '../feed/passage-reply.tsx'
 import { TagLink } from '../library/tag-link.tsx'
+import { DeleteNote } from '../notes/delete-note.tsx'
 import { type Editor, useRowActions } from './actions.ts'
 import css from './aside.module.css'
-import { useReaderConversation } from './conversation-context.ts'
 import { useRepliesTo } from './friends-replies.tsx'
 import { TagField } from './header/tag-field.tsx'
 import { NoteField } from './note-field.tsx'
@@ -77,7 +75,6 @@ export function NoteCard({ note, editing }: { note: Note; editing: boolean }) {
   const intl = useIntl()
   const { write } = useRowActions()
   const [asking, setAsking] = useState(false)
-  const remove = useDeleteNote(useReaderConversation())
   if (editing && note.target) return <NoteField target={note.target} note={note} />
   return (
     <div className={css.note}>
@@ -94,16 +91,14 @@ export function NoteCard({ note, editing }: { note: Note; editing: boolean }) {
         </IconButton>
       </div>
       {asking && (
-        <Confirm
+        <DeleteNote
+          note={note}
           title={text('reader.note.delete.title')}
           action={text('reader.note.delete')}
-          danger
-          busy={remove.isPending}
-          confirm={() => remove.mutate(note, { onSuccess: () => setAsking(false) })}
           close={() => setAsking(false)}
         >
-          <p>{remove.error ? errorText(remove.error, text) : text('reader.note.delete.text')}</p>
-        </Confirm>
+          {text('reader.note.delete.text')}
+        </DeleteNote>
       )}
     </div>
   )

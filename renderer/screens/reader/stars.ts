@@ -5,8 +5,7 @@ import type { ConversationId, MessageId, UnitId } from '../../../node-core/contr
 import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { errorText } from '../../components/notice.tsx'
-import { useReload } from '../../queries/api.ts'
+import { useWrite } from '../../queries/write.ts'
 import { useAfterText } from './after-text.ts'
 import { useAnnounce } from './announce.tsx'
 
@@ -26,7 +25,6 @@ export function useStars(conversation: ConversationId): Stars {
   const text = useText()
   const { call } = useClient()
   const announce = useAnnounce()
-  const reload = useReload('stars')
   const { data } = useQuery({
     queryKey: ['stars', conversation],
     meta: { shows: ['library'] },
@@ -35,15 +33,16 @@ export function useStars(conversation: ConversationId): Stars {
     enabled: useAfterText(),
   })
   const has = (part: PartId): boolean => data?.has(part) === true
-  async function toggle(parts: readonly PartId[]): Promise<void> {
-    const [first, ...rest] = new Set(parts)
-    if (!first) return
-    const isStarred = parts.every(has)
-    if (isStarred)
-      for (const target of new Set(parts.flatMap((part) => data?.get(part) ?? []))) await call(stars['stars.remove'], { target })
-    else await call(stars['stars.add'], { target: first, rest: rest.slice(0, MAX_STARRED_PARTS) })
-    await reload()
-    announce(text(isStarred ? 'library.told.unstarred' : 'reader.starred'))
-  }
-  return { has, toggle: (parts) => void toggle(parts).catch((error: unknown) => announce(errorText(error, text))) }
+  const change = useWrite(
+    async (_, { parts, isStarred }: { parts: readonly PartId[]; isStarred: boolean }) => {
+      const [first, ...rest] = new Set(parts)
+      if (!first) return
+      if (isStarred)
+        for (const target of new Set(parts.flatMap((part) => data?.get(part) ?? [])))
+          await call(stars['stars.remove'], { target })
+      else await call(stars['stars.add'], { target: first, rest: rest.slice(0, MAX_STARRED_PARTS) })
+    },
+    { done: (_, { isStarred }) => announce(text(isStarred ? 'library.told.unstarred' : 'reader.starred')) },
+  )
+  return { has, toggle: (parts) => void (parts.length > 0 && change.run({ parts, isStarred: parts.every(has) })) }
 }

@@ -2,6 +2,7 @@
 import { ExternalLink } from 'lucide-react'
 import { useState } from 'react'
 import { Link } from 'wouter'
+import { watching } from '../../../../node-core/contract/api/library/watching.ts'
 import type { Source } from '../../../../node-core/contract/content.ts'
 import { sourceFacts } from '../../../../node-core/contract/library/sources.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -17,7 +18,8 @@ import { Modal } from '../../../components/overlays/modal.tsx'
 import { Actions } from '../../../components/parts.tsx'
 import type { MessageId } from '../../../messages/shape.ts'
 import { useImports } from '../../../queries/library/imports.ts'
-import { useFolderSuggestions, useWatch, useWatchedFolders } from '../../../queries/library/watching.ts'
+import { useFolderSuggestions, useWatchedFolders } from '../../../queries/library/watching.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { ActiveImports } from '../../imports/active-imports.tsx'
 import css from './home.module.css'
 
@@ -69,7 +71,7 @@ function WatchDownloads() {
   const text = useText()
   const folders = useWatchedFolders().data
   const downloads = useFolderSuggestions().data?.find(({ program }) => program === 'downloads')
-  const watch = useWatch()
+  const watch = useWrite(watching['watching.set'])
   if (!useIsOwnComputer() || !folders || !downloads) return null
   const { path, kind } = downloads
   const watched = folders.find((folder) => folder.path === path)
@@ -79,12 +81,12 @@ function WatchDownloads() {
       <p role="status">{text(watched ? 'imports.update.watching' : 'imports.update.watch.offer')}</p>
       {!watched && (
         <Actions>
-          <Button disabled={watch.isPending} onClick={() => watch.mutate({ path, kind, given: false })}>
+          <Button aria-busy={watch.isPending} onClick={() => watch.run({ path, kind, given: false })}>
             {text('imports.update.watch')}
           </Button>
         </Actions>
       )}
-      {watch.error && <ErrorNotice error={watch.error} />}
+      <ErrorNotice error={watch.error} />
     </Notice>
   )
 }

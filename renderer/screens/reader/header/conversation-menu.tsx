@@ -19,7 +19,6 @@ import {
   Undo2,
 } from 'lucide-react'
 import { useRef, useState } from 'react'
-import { useLocation } from 'wouter'
 import { computers } from '../../../../node-core/contract/api/computers.ts'
 import { store } from '../../../../node-core/contract/api/store.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
@@ -29,17 +28,19 @@ import { useCommands } from '../../../app/commands/command-registry.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { isMac } from '../../../app/shell/is-mac.ts'
 import { ConfirmDeletion } from '../../../components/deleting/confirm-deletion.tsx'
+import { InputError } from '../../../components/errors.ts'
 import { fileName } from '../../../components/format/file-name.ts'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { useWindowKey } from '../../../components/hooks/use-window-key.ts'
-import { errorText } from '../../../components/notice.tsx'
 import { ActionMenu } from '../../../components/overlays/action-menu.tsx'
 import { type ProjectAction, ProjectDialog } from '../../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../../components/save-file.ts'
 import { useRead } from '../../../queries/api.ts'
 import { useProjectsApply } from '../../../queries/applies.ts'
-import { type Conversation, useDeleteConversation, useEditConversation } from '../../../queries/library/conversation.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
+import { useDeleteConversation, useEditConversation } from '../../../queries/library/conversations.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { useRowActions } from '../actions.ts'
 import { useAfterText } from '../after-text.ts'
 import { useAnnounce } from '../announce.tsx'
@@ -66,9 +67,11 @@ export function ConversationMenu(props: {
   const hasProjects = useProjectsApply()
   const announce = useAnnounce()
   const actions = useRowActions()
-  const [, navigate] = useLocation()
-  const edit = useEditConversation(conversation.id)
-  const remove = useDeleteConversation(conversation.id)
+  const edit = useEditConversation()
+  const starByKey = useEditConversation({
+    answered: (after) => announce(text(after.starred ? 'library.told.starred' : 'library.told.unstarred')),
+  })
+  const remove = useDeleteConversation()
   const [dialog, setDialog] = useState<'details' | 'delete'>()
   const [asked, ask] = useState<ProjectAction>()
   const close = () => setDialog(undefined)
@@ -76,23 +79,27 @@ export function ConversationMenu(props: {
   const kept = useFocusFallback(button)
   const { id, archived, edited, starred } = conversation
   const title = useTitle(conversation.id, conversation.title)
-  const refused = (error: unknown) => announce(errorText(error, text))
-  const save = () => {
-    announce(text('reader.exporting'))
-    const download = (signal: AbortSignal) => client.download(store['export.get'], { conversation: [id] }, signal)
-    saveFile(fileName(title, 'zip'), download, { signal: new AbortController().signal }).catch(refused)
-  }
+  const save = useWrite(
+    () => {
+      announce(text('reader.exporting'))
+      const download = (signal: AbortSignal) => client.download(store['export.get'], { conversation: [id] }, signal)
+      return saveFile(fileName(title, 'zip'), download, { signal: new AbortController().signal })
+    },
+    { reload: false },
+  )
   const hasOtherComputer = !!useRead(computers['computers.list'], {}, { enabled: useAfterText() }).data?.items.length
-  const send = (): void =>
-    void client.call(computers['computers.send'], { conversation: id }).then(
-      ({ to }) => announce(text('reader.sending', { names: to.map(({ name }) => name).join(', ') })),
-      (error: unknown) => (isVivimError(error, 'too-large') ? announce(text('reader.send.large')) : refused(error)),
-    )
+  const send = useWrite(
+    (call) =>
+      call(computers['computers.send'], { conversation: id }).catch((error: unknown) => {
+        throw isVivimError(error, 'too-large') ? new InputError(text('reader.send.large')) : error
+      }),
+    { answered: ({ to }) => announce(text('reader.sending', { names: to.map(({ name }) => name).join(', ') })) },
+  )
   const acts = {
     'note': () => actions.write(id),
     'tag': () => actions.tag(id),
-    'star': () => edit.mutate({ starred: !starred }, { onError: refused }),
-    'archive': () => edit.mutate({ archived: !archived }, { onError: refused }),
+    'star': () => edit.run({ conversation: id, starred: !starred }),
+    'archive': () => edit.run({ conversation: id, archived: !archived }),
     'link': () => actions.copyLink(''),
     'export-one': props.copying.save,
     'hidden': () => setShowHidden(!showHidden),
@@ -100,10 +107,7 @@ export function ConversationMenu(props: {
     'delete': () => setDialog('delete'),
   }
   useCommands(acts)
-  useWindowKey('s', () => {
-    acts.star()
-    announce(text(starred ? 'library.told.unstarred' : 'library.told.starred'))
-  })
+  useWindowKey('s', () => starByKey.run({ conversation: id, starred: !starred }))
   useWindowKey('Delete', acts.delete)
   return (
     <div className={css.whole} {...kept}>
@@ -118,7 +122,7 @@ export function ConversationMenu(props: {
                   {
                     name: text('reader.title.restore'),
                     icon: Undo2,
-                    act: () => edit.mutate({ title: null }, { onError: refused }),
+                    act: () => edit.run({ conversation: id, title: null }),
                   },
                 ]
               : []),
@@ -137,9 +141,9 @@ export function ConversationMenu(props: {
           [
             { name: text('reader.copy.all'), icon: Copy, act: props.copying.all },
             { name: text('reader.link'), icon: Link2, act: acts.link },
-            ...(hasOtherComputer ? [{ name: text('reader.send'), icon: Laptop, act: send }] : []),
+            ...(hasOtherComputer ? [{ name: text('reader.send'), icon: Laptop, act: () => send.run() }] : []),
             { name: text('reader.markdown'), icon: FileDown, act: acts['export-one'] },
-            { name: text('reader.export'), icon: FileArchive, act: save },
+            { name: text('reader.export'), icon: FileArchive, act: () => save.run() },
             { name: text('reader.print'), icon: Printer, keys: isMac ? '⌘ P' : 'Ctrl P', act: print },
             ...(pdf ? [{ name: text('reader.pdf'), icon: FileText, act: pdf }] : []),
           ],
@@ -167,7 +171,7 @@ export function ConversationMenu(props: {
           conversations={[{ id, title }]}
           busy={remove.isPending}
           error={remove.error}
-          confirm={() => remove.mutate(undefined, { onSuccess: () => navigate('/', { replace: true }) })}
+          confirm={() => remove.run(id)}
           close={close}
         />
       )}

@@ -1,9 +1,9 @@
 import { Combobox, ComboboxItem, ComboboxPopover, ComboboxProvider } from '@ariakit/react'
-import { useDeferredValue, useState } from 'react'
+import { useDeferredValue, useRef, useState } from 'react'
 import { MAX_TAG_LENGTH } from '../../../../node-core/contract/content.ts'
 import { matchesTyped } from '../../../../node-core/text/search/fold.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { errorText } from '../../../components/notice.tsx'
+import { LimitNote } from '../../../components/forms/fields.tsx'
 import menu from '../../../components/overlays/menu.module.css'
 import type { Target } from '../../../queries/library/notes.ts'
 import { useSetTag, useTagNames } from '../../../queries/library/tags.ts'
@@ -21,7 +21,8 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
   const announce = useAnnounce()
   const { closeEditor } = useRowActions()
   const close = done ?? closeEditor
-  const set = useSetTag(useReaderConversation())
+  const set = useSetTag(useReaderConversation(), () => announce(text('reader.tagged', { count: targets.length })))
+  const field = useRef<HTMLInputElement>(null)
   const { data: names = [] } = useTagNames()
   const [value, setValue] = useState('')
   const wanted = useDeferredValue(value.trim())
@@ -29,11 +30,8 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
   const add = (name: string) => {
     const tag = name.trim()
     if (!tag) return close()
-    // The field unmounts before the response, so use the promise instead of callbacks.
-    set.mutateAsync({ targets, tag, on: true }).then(
-      () => announce(text('reader.tagged', { count: targets.length })),
-      (error: unknown) => announce(errorText(error, text)),
-    )
+    if (tag.length > MAX_TAG_LENGTH) return
+    void set.run({ targets, tag, on: true })
     close()
   }
   return (
@@ -50,7 +48,7 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
         showOnClick
         dir="auto"
         autoComplete="none"
-        maxLength={MAX_TAG_LENGTH}
+        ref={field}
         aria-label={text('reader.tag')}
         placeholder={text('reader.tag')}
         onKeyDown={(event) => {
@@ -63,6 +61,7 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
           }
         }}
       />
+      <LimitNote field={field} limit={MAX_TAG_LENGTH} />
       <ComboboxPopover
         className={`${menu.menu} ${css.list}`}
         gutter={4}

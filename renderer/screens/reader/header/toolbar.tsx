@@ -5,7 +5,8 @@ import { useText } from '../../../app/language/language.tsx'
 import { IconButton } from '../../../components/button.tsx'
 import { ContinueButton } from '../../../components/continue-button.tsx'
 import { ShareButton } from '../../../components/social/share-button.tsx'
-import { type Conversation, useEditConversation } from '../../../queries/library/conversation.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
+import { useEditConversation } from '../../../queries/library/conversations.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { Target } from '../../../queries/library/notes.ts'
 import { NeighbourButtons } from '../neighbours.tsx'
@@ -30,7 +31,7 @@ export function Toolbar(props: {
 }) {
   const { conversation, selected, leaf, titled, panel, togglePanel, find, leading, menu } = props
   const text = useText()
-  const edit = useEditConversation(conversation.id)
+  const edit = useEditConversation()
   const { starred, archived } = conversation
   return (
     <div className={css.toolbar} role="toolbar" aria-label={text('reader.toolbar')} data-own-bar>
@@ -44,12 +45,16 @@ export function Toolbar(props: {
       <IconButton
         label={text(starred ? 'reader.unstar' : 'reader.star')}
         aria-pressed={starred}
-        onClick={() => edit.mutate({ starred: !starred })}
+        onClick={() => edit.run({ conversation: conversation.id, starred: !starred })}
       >
         <Star size={16} aria-hidden fill={starred ? 'currentColor' : 'none'} />
       </IconButton>
       {archived && (
-        <IconButton label={text('reader.unarchive')} aria-pressed onClick={() => edit.mutate({ archived: false })}>
+        <IconButton
+          label={text('reader.unarchive')}
+          aria-pressed
+          onClick={() => edit.run({ conversation: conversation.id, archived: false })}
+        >
           <Archive size={16} aria-hidden />
         </IconButton>
       )}

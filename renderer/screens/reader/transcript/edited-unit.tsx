@@ -1,11 +1,9 @@
 import { type ReactNode, useState } from 'react'
 import { useText } from '../../../app/language/language.tsx'
-import { errorText } from '../../../components/notice.tsx'
-import { Confirm } from '../../../components/overlays/confirm.tsx'
-import { type Note, useDeleteNote } from '../../../queries/library/notes.ts'
+import type { Note } from '../../../queries/library/notes.ts'
 import type { Unit } from '../../../queries/library/units.ts'
+import { DeleteNote } from '../../notes/delete-note.tsx'
 import { useRowActions } from '../actions.ts'
-import { useReaderConversation } from '../conversation-context.ts'
 import { NoteField } from '../note-field.tsx'
 import css from './edited-unit.module.css'
 import { unitForDisplay, versionOf } from './edits.ts'
@@ -46,24 +44,16 @@ export function EditedUnit(props: {
           {text('reader.edit.drop')}
         </button>
       </p>
-      {asking && <DropEdit note={version.note} close={() => setAsking(false)} />}
+      {asking && (
+        <DeleteNote
+          note={version.note}
+          title={text('reader.edit.drop.title')}
+          action={text('reader.edit.drop')}
+          close={() => setAsking(false)}
+        >
+          {text('reader.edit.drop.text')}
+        </DeleteNote>
+      )}
     </>
-  )
-}
-
-function DropEdit({ note, close }: { note: Note; close: () => void }) {
-  const text = useText()
-  const drop = useDeleteNote(useReaderConversation())
-  return (
-    <Confirm
-      title={text('reader.edit.drop.title')}
-      action={text('reader.edit.drop')}
-      danger
-      busy={drop.isPending}
-      confirm={() => drop.mutate(note, { onSuccess: close })}
-      close={close}
-    >
-      <p>{drop.error ? errorText(drop.error, text) : text('reader.edit.drop.text')}</p>
-    </Confirm>
   )
 }

@@ -1,14 +1,15 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react'
+import { notes } from '../../../../node-core/contract/api/library/notes.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { copyText } from '../../../components/copy-text.ts'
-import { errorText } from '../../../components/notice.tsx'
+import { errorText } from '../../../components/errors.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useNoteDrafts } from '../../../queries/library/note-drafts.ts'
-import { type Target, useBeginEdit } from '../../../queries/library/notes.ts'
+import { type Target, useShowNote } from '../../../queries/library/notes.ts'
 import { useSetTag } from '../../../queries/library/tags.ts'
 import {
   fetchUnitIndex,
@@ -18,6 +19,7 @@ import {
   pageSize,
   type UnitPath,
 } from '../../../queries/library/units.ts'
+import { useWrite } from '../../../queries/write.ts'
 import type { Editor, RowActions } from '../actions.ts'
 import { useAnnounce } from '../announce.tsx'
 import { readAnswer } from '../copy/said.ts'
@@ -54,8 +56,12 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const host = useHost()
   const queries = useQueryClient()
   const announce = useAnnounce()
-  const setTag = useSetTag(conversation.id)
-  const begin = useBeginEdit(conversation.id)
+  const setTag = useSetTag(conversation.id, () => announce(text('reader.untagged')))
+  const begin = useWrite((call, unit: UnitId) => call(notes['units.edit'], { unit }), {
+    reload: false,
+    answered: useShowNote(conversation.id),
+    done: (note, target) => edit({ kind: 'edit', target, note }),
+  })
   // A new note or tag on the whole conversation `floats` over the text if the head is out of view.
   const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined; floats?: boolean }>()
   /** The last leaf viewed under each message, restored on switching back. */
@@ -127,15 +133,10 @@ export function useRowActionsOf(parts: RowActionDeps) {
     },
     write: (target, note) => edit({ kind: 'note', target, ...(note ? { note } : {}) }),
     edit: (unit) => {
-      if (!isEditable(unit)) return
-      begin(unit.id).then((note) => edit({ kind: 'edit', target: unit.id, note }), refused)
+      if (isEditable(unit)) void begin.run(unit.id)
     },
     tag: (target) => edit({ kind: 'tag', target }),
-    untag: (target, tag) =>
-      setTag.mutate(
-        { targets: [target], tag, on: false },
-        { onSuccess: () => announce(text('reader.untagged')), onError: refused },
-      ),
+    untag: (target, tag) => void setTag.run({ targets: [target], tag, on: false }),
     closeEditor: (returns = true) => {
       const index = editor?.index
       setEditor(undefined)
