@@ -235,3 +235,20 @@ it.each([
   expect(await ada.call('drafts.set', { place: 'note', text })).toEqual({ withheld: true })
   expect(await ada.call('drafts.get', { place: 'note' })).toEqual({ text: '' })
 })
+
+it('makes no group while nobody is chosen', async () => {
+  await openApp(ada, '/messages')
+  await press('New chat')
+  await press('New group')
+  await fill(screen.findByRole('textbox', { name: /name/i }), 'Only me')
+  await press('Create group')
+  await shows('Choose at least one person')
+  expect(JSON.stringify(await ada.call('chats.list', {}))).not.toContain('Only me')
+})
+
+it('tells the sender of a HEIC photo that it arrives as a download', async () => {
+  await openApp(ada, `/messages/${chat}`)
+  await field()
+  await user.upload(document.querySelector('input[type=file]') as HTMLElement, new File(['ftypheic'], 'IMG_1.HEIC'))
+  await shows('This photo arrives as a download')
+})

@@ -1,6 +1,6 @@
 /** The dialog that deletes a conversation, an import that leaves it out, and the links after a restore. */
 import { afterAll, expect, it } from 'vitest'
-import { hides, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { hides, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { soon, until } from '../kit/mail/nodes.ts'
 import { backUp } from '../kit/nodes/restores.ts'
@@ -25,7 +25,7 @@ it('removes the copies that the user ticks, and no others', async () => {
   await press('Conversation options')
   await press(/^Delete/)
   const dialog = await screen.findByRole('alertdialog')
-  for (const name of ['First · Link', 'Unsent', /^How do I keep/])
+  for (const name of [/^First · Link · \w/, 'Unsent', /^How do I keep/])
     await user.click(await within(dialog).findByRole('checkbox', { name }))
   expect(await axeFindings(dialog)).toEqual([])
   await press('Delete permanently', dialog)
@@ -46,6 +46,24 @@ it('says that an import left a deleted conversation out, and brings it back from
   await press('Bring it back')
   await user.upload(document.querySelector('input[data-kind=files]') as HTMLElement, new File([planted.exported], 'chat.json'))
   await soon(() => exists(conversation as never)).toBe(true)
+})
+
+it('ends the offer to bring a conversation back once its file was dropped on the window', async () => {
+  const planted = plantedChat('tapir')
+  const { conversation } = await planted.importInto(ada)
+  await ada.call('conversations.delete', { conversation })
+  const { run } = await planted.importInto(ada)
+  const { name } = await ada.call('imports.get', { import: run })
+  await openApp(ada, `/import/${run}`)
+  await press('Bring it back')
+  const dataTransfer = { types: ['Files'], items: [], files: [new File([planted.exported], name)] }
+  window.dispatchEvent(Object.assign(new window.Event('drop'), { dataTransfer }))
+  await soon(() => exists(conversation as never)).toBe(true)
+  await ada.node.idle()
+  await openApp(ada, `/import/${run}`)
+  await screen.findByRole('button', { name: 'Undo this import' })
+  await loaded()
+  expect(document.body.textContent).not.toContain('Bring it back')
 })
 
 it('says right after an upload that it left a deleted conversation out', async () => {

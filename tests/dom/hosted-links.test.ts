@@ -1,10 +1,14 @@
 /** The share dialog with a link host, and a link that is pasted. */
+
+import { join } from 'node:path'
 import { afterAll, beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../kit/cleanup.ts'
 import { done, fill, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { importTurns, version } from '../kit/exports/made-chats.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { linkHost, refuse, visit } from '../kit/social/link-host.ts'
+import { claudeSession, importFile } from '../kit/social/sessions.ts'
 
 const [host, other] = await Promise.all([linkHost(), linkHost()])
 const nameOf = ({ url }: { url: string }): string => new URL(url).host
@@ -249,4 +253,62 @@ it.each([
   await screen.findByRole('button', { name: 'Copy link' })
   await loaded()
   expect(document.body.textContent.includes('so the link ends earlier')).toBe(isEarlier)
+})
+
+/** A session with a hosted link, which has got one more turn since. */
+async function grownSinceLink() {
+  const home = testFolder()
+  const session = claudeSession(home)
+  const read = () => importFile(ada, join(home, '.claude', 'projects'))
+  session.turn(`Plan the ferry trip from ${home}`, 'Take the early one.')
+  await read()
+  const [conversation] = (await ada.call('conversations.list', { order: 'created', limit: 200 })).items.filter(
+    ({ source, messages }) => source === 'claude-code' && messages === 2,
+  )
+  const { id } = await ada.call('shares.create', { items: [conversation.id], policy: { link: true } })
+  const { link } = await ada.call('web-links.upload', { share: id })
+  session.turn('And the way back?', 'Walk over the causeway.')
+  await read()
+  return { id, link }
+}
+
+it('makes a new hosted link when new messages are added to a share', async () => {
+  const { id, link } = await grownSinceLink()
+  await openApp(ada, `/shares/${id}`)
+  await press('Add 2 new messages')
+  await press('Add 2 new messages', await screen.findByRole('dialog'))
+  await expect.poll(async () => (await ada.call('shares.get', { share: id })).link, { timeout: 20_000 }).not.toBe(link)
+  await shows('The link is copied.')
+  expect((await ada.call('shares.get', { share: id })).hostedLink?.state).toBe('live')
+})
+
+it('leaves later turns out of the file that an edit saves', async () => {
+  const { id } = await grownSinceLink()
+  await openApp(ada, `/shares/${id}`)
+  await press('Edit')
+  await press('As a file')
+  const dialog = await screen.findByRole('dialog', { name: /file/i })
+  await shows('Take the early one.', dialog)
+  expect(dialog.textContent).not.toContain('causeway')
+  const { html } = await ada.call('shares.file', { share: id })
+  expect([html.includes('Take the early one.'), html.includes('causeway')]).toEqual([true, false])
+})
+
+it('sets the replies to an ended link apart from the thread that guests see', async () => {
+  const { id, link } = await hosted()
+  await (await visit(link)).reply({ name: 'Kim', text: 'Which pier?' })
+  await ada.call('web-links.check', { share: id })
+  await ada.call('shares.revoke', { share: id })
+  await openApp(ada, `/shares/${id}`)
+  await shows(/a link that has ended.*Which pier/)
+  expect(document.body.textContent).not.toContain('Everyone with the link sees')
+})
+
+it('copies no address from a post whose hosted link has ended', async () => {
+  const { id } = await hosted()
+  await ada.call('shares.edit', { share: id, comment: 'Take the bus' })
+  await openApp(ada, `/post/${id}`)
+  await press('Post menu')
+  await press('Copy link')
+  await shows('This post has no link that opens for others.')
 })

@@ -116,3 +116,12 @@ it('opens a standalone note from Ctrl K', async () => {
   await user.click(await screen.findByRole('option', { name: /Buy limes/ }))
   await shows('Buy limes', await screen.findByRole('listitem', { current: true }))
 })
+
+it('warns when the first date of a filter is after the last', async () => {
+  await openApp(node, '/search')
+  await press(/^Filter/)
+  await user.click(await screen.findByRole('radio', { name: 'Custom range' }))
+  await user.type(screen.getByLabelText('From'), '2025-03-01')
+  await user.type(screen.getByLabelText('To'), '2025-02-01')
+  await shows('The first date is after the last one')
+})

@@ -1,6 +1,6 @@
 /** The post menu, mentions, pasted invites and finding people. */
 import { afterAll, expect, it } from 'vitest'
-import { fill, hides, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { fill, hides, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, follow, noticesAbout, publish, replyTexts } from '../kit/social/feed.ts'
 
@@ -103,4 +103,13 @@ it('searches one chat', async () => {
   await fill(dialog.findByRole('searchbox'), 'ferry')
   await user.click(await dialog.findByRole('link'))
   await expect.poll(() => document.querySelector('[data-revealed]')?.textContent).toContain('Ferry One')
+})
+
+it('lists Muted among the tabs of People only once someone is muted', async () => {
+  await openApp(ada, '/people')
+  await screen.findAllByRole('button', { name: /^(Friends|Following)/ })
+  await loaded()
+  expect(screen.queryByRole('button', { name: /^(Muted|Blocked)/ })).toBeNull()
+  await ada.call('people.mute', { who: bea.address })
+  await screen.findByRole('button', { name: /^Muted/ })
 })

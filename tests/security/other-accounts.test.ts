@@ -418,6 +418,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     ['projects.blame', { project, path: 'a.ts', text: 'const a = 1' }],
     ['projects.activity', { project, until: 0 }],
     ['offers.skip', { conversations: [ids.conversation] }],
+    ['shares.file', { share: theirs['share'] }],
   )
   for (const [name, input] of cases) {
     const answer = await b.ask(name, input)

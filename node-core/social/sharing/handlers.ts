@@ -24,7 +24,7 @@ import { deliveryOf, noRecipientsOf, notToldOf } from './delivery-state.ts'
 import type { SharingDeps } from './deps.ts'
 import { revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
-import { previewOf, privateQuoteOf, wholeOf } from './prepare.ts'
+import { prepareEdit, previewOf, privateQuoteOf, wholeOf } from './prepare.ts'
 import type { Publish } from './publisher.ts'
 import { unitedSource } from './restrictions.ts'
 import { decide, mapActions } from './rules.ts'
@@ -191,7 +191,12 @@ export function shareHandlers(
       if (hidePersonal !== undefined) await setHidesPersonal(deps, account, hidePersonal)
       return alwaysRedacted(account)
     },
-    'shares.file': async (input, call) => (await import('./file/export.ts')).exportShare(deps, input, call),
+    'shares.file': async ({ share, ...input }, call) => {
+      const old = share ? await editable(call.account, share) : undefined
+      return (await import('./file/export.ts')).exportShare(deps, input, call, (source) =>
+        prepareEdit(deps, open, call, source, old),
+      )
+    },
     'shares.create': ({ draft = false, key, ...change }, call) =>
       once(call.account, key, {
         create: (made) => save(call, { ...change, draft }, undefined, made),

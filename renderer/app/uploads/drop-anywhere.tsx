@@ -41,8 +41,11 @@ export function DropAnywhere() {
       if (!holdsFiles(event) || !event.dataTransfer) return
       // Stop the browser from navigating to the file.
       event.preventDefault()
+      // A screen that asks for an export again, to bring back deleted conversations, also means a dropped one.
+      const restores = document.querySelector('[data-restores]') !== null
+      const restore = (picked: readonly Picked[]) => uploads.add(picked.map((one) => ({ ...one, restores })))
       go(importScreen)
-      pickDropped(event.dataTransfer).then(showsReaders ? uploads.add : setHeld, () =>
+      pickDropped(event.dataTransfer).then(restores ? restore : showsReaders ? uploads.add : setHeld, () =>
         toast({ words: text('imports.unreadable-drop') }),
       )
     }

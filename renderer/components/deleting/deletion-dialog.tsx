@@ -44,14 +44,20 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
     { conversations: [...ids, ...copies] },
     { keepPrevious: true },
   )
-  // The shares of one conversation usually have the same title, and differ in their audience.
+  // The shares of one conversation usually have the same title, and differ in their audience or time.
   const live = useSnapshot(
     'audiences',
     shares['shares.of-conversations'],
     { conversations: [...ids, ...copies] },
     { keepPrevious: true, enabled: !!all.data?.shares.length },
   )
-  const audiences = new Map(live.data?.items.map((share) => [share.id, audienceName(share, text, intl)]))
+  const alike = Map.groupBy(live.data?.items ?? [], (share) => audienceName(share, text, intl))
+  const when = (time: number): string => intl.formatDate(time, { dateStyle: 'medium', timeStyle: 'medium' })
+  const audiences = new Map(
+    [...alike].flatMap(([name, some]) =>
+      some.map(({ id, created }) => [id, some.length > 1 ? `${name} · ${when(created)}` : name]),
+    ),
+  )
 
   const warnOfLinks = useOpenLinksWarning()
   const removing = useWrite(

@@ -44,7 +44,7 @@ export function DropArea({ restores = false, isSecondary = false, chosen }: Drop
     )
   }
   return (
-    <div className={css.area} data-takes-drops={!restores}>
+    <div className={css.area} data-restores={restores || undefined}>
       {!restores && <p className={css.lead}>{text(isTouch ? 'imports.area.touch' : 'imports.area')}</p>}
       <p className={css.what}>
         {text(restores ? 'library.deleted.choose' : isTouch ? 'imports.area.touch.what' : 'imports.drop.what')}

@@ -63,6 +63,7 @@ function Menu({ post }: { post: FeedItem }) {
       // A circle's post may also have a secret link, which must not end up in a pull request.
       if (own && (audience === 'public' || audience === 'link')) {
         const share = await call(shares['shares.get'], { share: id })
+        if (audience === 'link' && !share.reachable) throw new InputError(text('posts.link.none'))
         return share.url ?? share.link ?? `/post/${id}`
       }
       if (audience !== 'public') return `/post/${id}`

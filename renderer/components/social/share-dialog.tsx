@@ -332,7 +332,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
             {text('places.share.discard')}
           </Button>
         )}
-        {!invite && hasItems && isWritten && !isAway && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
+        {!invite && hasItems && isWritten && !isAway && (
+          <ShareAsFile source={{ ...source, stakeholders: undefined }} edited={share && { id: share.id, source: initial }} />
+        )}
       </div>
     </ReviewDialog>
   )

@@ -10,6 +10,7 @@ import { useText } from '../../app/language/language.tsx'
 import type { Call } from '../../client.ts'
 import { usePreview } from '../../queries/share-preview.ts'
 import { useProfile, useSnapshot } from '../../queries/social.ts'
+import { isSame } from '../../queries/writes.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { Checkbox, Field } from '../forms/fields.tsx'
@@ -24,8 +25,9 @@ import { useReview } from './review/use-review.ts'
 import { toggled } from './share-policy.tsx'
 import css from './social.module.css'
 
+type Edited = { id: string; source: ShareSource }
 /** The content to save, or an existing share whose selection to save. */
-type Subject = { source: ShareSource } | { share: string }
+type Subject = { source: ShareSource; edited: Edited | undefined } | { share: string }
 
 export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boolean }) {
   const text = useText()
@@ -41,7 +43,7 @@ export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boo
         ('share' in subject ? (
           <SharedBefore share={subject.share} close={close} />
         ) : (
-          <FileForm initial={subject.source} close={close} />
+          <FileForm initial={subject.source} share={subject.edited} close={close} />
         ))}
     </>
   )
@@ -52,7 +54,7 @@ function SharedBefore({ share, close }: { share: string; close: () => void }) {
   const text = useText()
   const highlight =
     data?.content && data.highlight?.chosen && !data.highlight.result ? textIn(data.content.units, data.highlight) : undefined
-  if (data) return <FileForm initial={{ ...data.source, highlight }} close={close} />
+  if (data) return <FileForm initial={{ ...data.source, highlight }} share={data} close={close} />
   return (
     error && (
       <Modal title={text('file.title')} close={close}>
@@ -62,7 +64,18 @@ function SharedBefore({ share, close }: { share: string; close: () => void }) {
   )
 }
 
-function FileForm({ initial, close }: { initial: ShareSource; close: () => void }) {
+const selecting = new Set(['items', 'omit', 'leaf', 'include', 'toolOutput'])
+
+/** A selection that is sent is made anew, with the turns that were written since. So a share's own is left out. */
+function requestFor(source: ShareSource, share: Edited | undefined) {
+  if (!share) return source
+  const changes = Object.entries(source).filter(
+    ([name, value]) => !selecting.has(name) || !isSame(value, share.source[name as keyof ShareSource]),
+  )
+  return { ...(Object.fromEntries(changes) as ShareSource), share: share.id }
+}
+
+function FileForm({ initial, share, close }: { initial: ShareSource; share: Edited | undefined; close: () => void }) {
   const text = useText()
   const { locale } = useIntl()
   const hasProfile = Boolean(useProfile().data?.profile)
@@ -76,13 +89,13 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const choices = JSON.stringify([source, withInvite, encrypt, passphrase])
   const [savedFor, setSavedFor] = useState('')
   const previewed = useThrottled(source, 400)
-  const preview = usePreview('share-file-preview', shares['shares.preview'], previewed)
+  const preview = usePreview('share-file-preview', shares['shares.preview'], requestFor(previewed, share))
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
   const page = usePageNotes(previewed, preview.data, { drawn: true })
   const ready = preview.isReady && previewed === source && !tooShort && !page.isLoading
   const save = async (call: Call): Promise<void> => {
     const page = await call(shares['shares.file'], {
-      ...source,
+      ...requestFor(source, share),
       digest: preview.data?.digest,
       nameModel: preview.nameModel,
       passphrase: encrypt ? passphrase : undefined,

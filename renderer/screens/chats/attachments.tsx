@@ -103,7 +103,7 @@ export function Attachments({
         </IconButton>
       </span>
       <span className={social.soft} role="status">
-        {file ? noteOf(file) : text('redaction.file.checking')}
+        {file ? noteOf(file) : text('redaction.file.checking')} {/\.hei[cf]$/i.test(name) && text('chat.file.download')}
       </span>
       {file && needsTick(file) && (
         <Checkbox

@@ -4,6 +4,7 @@ import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
+import { InputError } from '../../components/errors.ts'
 import { shortHandle } from '../../components/format/short-handle.ts'
 import { Checkbox, Field, TextArea } from '../../components/forms/fields.tsx'
 import { Form } from '../../components/forms/form.tsx'
@@ -34,6 +35,7 @@ export function NewChat({ close }: { close: () => void }) {
           submit={text('chat.create')}
           action={async (call, field, data) => {
             const members = [...data.getAll('member').map(String), ...field('others').split(/\s+/).filter(Boolean)]
+            if (members.length === 0) throw new InputError(text('chat.create.nobody'))
             return await call(chats['chats.create'], { name: field('name'), members })
           }}
           keep

@@ -8,6 +8,7 @@ import { useShownError } from '../../components/errors.ts'
 import { DropArea } from '../../components/forms/drop-area.tsx'
 import { Notice } from '../../components/notice.tsx'
 import type { ImportRun } from '../../queries/library/imports.ts'
+import { useImports } from '../../queries/library/imports.ts'
 import { useWrite } from '../../queries/write.ts'
 
 /** Offers to bring back the deleted conversations that an import left out. If its files are gone, it asks for them again. */
@@ -21,6 +22,10 @@ export function LeftOut({ run, count }: { run: ImportRun; count: number }) {
   })
   // Choosing the files again is the remedy for every refusal.
   useShownError(!isVivimError(restore.error, 'unavailable') && restore.error)
+  const isBack = useImports().runs?.some(
+    (later) => later.started > run.started && later.name === run.name && later.state === 'done' && !later.deleted,
+  )
+  if (isBack) return null
   return (
     <Notice>
       <p>{text('library.deleted.left-out', { count })}</p>

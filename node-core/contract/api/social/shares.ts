@@ -264,6 +264,7 @@ export const shares = defineMethods({
     reads: 'library',
     input: z.strictObject({
       ...shareSource.shape,
+      share: postId.optional().describe('Starts from what this share holds, as an edit does.'),
       digest: digest.optional(),
       passphrase: z.string().trim().min(MIN_FILE_PASSPHRASE).max(1000).optional().describe('Encrypts the file.'),
       withName: z.boolean().optional().describe('Adds your name and signs the file. Needs a profile.'),

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod'
 import { requireNamesRead } from '../../../contract/api/models.ts'
-import type { shares } from '../../../contract/api/social/shares.ts'
+import type { ShareSource, shares } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
@@ -17,7 +17,7 @@ import type { PageLanguage } from '../../../render/language.ts'
 import { chooseHighlight } from '../content/highlight.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
-import { prepare } from '../prepare.ts'
+import type { prepareEdit } from '../prepare.ts'
 import { savedTextsIn } from '../saved-copies.ts'
 import { encryptShareFile } from './encrypted.ts'
 import { writeShareFile } from './plain.ts'
@@ -32,18 +32,19 @@ export async function signerFor({ context }: SharingDeps, account: Did): Promise
 
 export async function exportShare(
   deps: SharingDeps,
-  { digest, passphrase, withName, withInvite, language = 'en', ...source }: z.output<Method['input']>,
+  { digest, passphrase, withName, withInvite, language = 'en', ...source }: Omit<z.output<Method['input']>, 'share'>,
   call: AccountCall,
+  prepare: (source: ShareSource) => ReturnType<typeof prepareEdit>,
 ): Promise<Output<Method>> {
   if (source.stakeholders?.length) throw new VivimError('bad-request', 'A file cannot wait for consent. Ask before you save it.')
   const anonymous = source.anonymous ?? !(withName || withInvite)
-  const prepared = await prepare(deps, call, { ...source, anonymous })
+  const prepared = await prepare({ ...source, anonymous })
   const { content, bodies, digest: actual, nameModel } = prepared
   requireNamesRead({ nameModel })
   requireSavedAudience(await savedTextsIn(deps, call, prepared.source), { link: true })
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
   // A preview that did not ask for `anonymous` still counts: the file lacks only the user's own name.
-  if (digest && digest !== actual && digest !== (await prepare(deps, call, source)).digest)
+  if (digest && digest !== actual && digest !== (await prepare(source)).digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const profile = withName || withInvite ? await deps.people.requireProfile(call.account) : undefined
   const plain = await writeShareFile(

@@ -19,16 +19,25 @@ export function GuestReplies({ share }: { share: string }) {
   const isShown = data !== undefined && (data.items.length > 0 || data.mayAnswer)
   const hosted = useRead(shares['shares.get'], { share }, { enabled: isShown }).data?.hostedLink
   if (!isShown) return null
+  const [earlier, current] = [data.items.filter(({ ended }) => ended), data.items.filter(({ ended }) => !ended)]
   return (
     <section className={css.thread} aria-label={text('links.guests')}>
       <h2>{text('links.guests')}</h2>
-      <p className={social.soft}>{text(data.items.length > 0 ? 'links.guests.about' : 'links.guests.none')}</p>
-      <ReplyList replies={data.items} />
-      {data.mayAnswer && data.items.length > 0 && <Answer share={share} />}
+      {(current.length > 0 || data.mayAnswer) && (
+        <p className={social.soft}>{text(current.length > 0 ? 'links.guests.about' : 'links.guests.none')}</p>
+      )}
+      <ReplyList replies={current} />
+      {data.mayAnswer && current.length > 0 && <Answer share={share} />}
       {hosted?.state === 'live' && hosted.replies && (
         <div>
           <ActionButton label={text('links.check')} action={(call) => call(webLinks['web-links.check'], { share })} />
         </div>
+      )}
+      {earlier.length > 0 && (
+        <>
+          <p className={social.soft}>{text('links.guests.ended')}</p>
+          <ReplyList replies={earlier} />
+        </>
       )}
     </section>
   )

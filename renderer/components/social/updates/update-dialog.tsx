@@ -10,9 +10,10 @@ import { Button } from '../../button.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
 import { Pending } from '../controls.tsx'
-import { NewLinkNotice } from '../links/link-options.tsx'
+import { NewLinkNotice, useLinkPlan } from '../links/link-options.tsx'
 import { ReviewDialog, SendButton } from '../review/review-dialog.tsx'
 import { useReview } from '../review/use-review.ts'
+import { Sent, useHandOut } from '../share-result.tsx'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 
@@ -47,6 +48,9 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
   const hasNews = data !== undefined && (data.turns > 0 || Boolean(data.notUnderstood))
   const preview = hasNews && !error ? data : undefined
   const review = useReview({ preview, source: choices, change, isCurrent: isCurrent && previewed === choices })
+  const links = useLinkPlan({ policy: share.policy, hasInvite: false, isFollowed: false, share })
+  const { sent: result, handOut } = useHandOut(share.link)
+  if (result) return <Sent sent={result} close={sent} />
   return (
     <ReviewDialog
       title={text('updates.title')}
@@ -68,7 +72,11 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
             }
             // The conversation may have grown since the preview.
             failed={() => refetch()}
-            done={sent}
+            done={(saved) => {
+              const upload = links.uploadOf(saved, undefined)
+              if (upload) handOut({ share: saved, upload })
+              else sent()
+            }}
           />
         </>
       }
