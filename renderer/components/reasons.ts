@@ -24,6 +24,8 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'expires: must be in the future.': 'reason.past',
   'The share would expire before it starts.': 'reason.ends-early',
   'The quotation is not in the post. Quote from one paragraph, code block or diff.': 'reason.quotation',
+  'A token with limits works only with MCP, which reads no messages.': 'tokens.reason.limited',
+  'Additions to an uploaded conversation never go automatically.': 'tokens.reason.automatic',
   'Accept the request first.': 'reason.accept-first',
   'Accept the request to open its files.': 'reason.accept-first',
   'This was made and then removed.': 'reason.removed',

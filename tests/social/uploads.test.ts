@@ -63,6 +63,16 @@ it('undoes all that a revoked token has brought, and nothing else', async () => 
   expect(await importsNamed('Stolen')).toMatchObject([{ state: 'undone' }])
 })
 
+it('imports a stored upload after a restart, as that token’s', async () => {
+  const server = await uploaderOn(node, 'Interrupted')
+  const sending = server.send('Sent before a restart').catch(() => {})
+  await expect.poll(() => importsNamed('Interrupted'), { interval: 5 }).toHaveLength(1)
+  await Promise.all([node.stop(), sending])
+  await node.start()
+  await node.node.idle()
+  expect(await server.brought()).toMatchObject([{ title: 'Sent before a restart', awaitsAnswer: true }])
+})
+
 it('asks no question about a token’s closed conversations', async () => {
   await (await uploaderOn(node)).send('Closed for good')
   expect((await node.call('projects.questions', {})).items).toEqual([])

@@ -10,7 +10,7 @@ import { confirmedAuthority, parseHostAddress } from './hosted.ts'
 
 const method = uploads['uploads.send']
 
-export type Send = (input: InputOf<'uploads.send'>, body: Uint8Array) => Promise<Uploaded>
+type Send = (input: InputOf<'uploads.send'>, body: Uint8Array) => Promise<Uploaded>
 
 async function readToken(path: string): Promise<string> {
   const text = await readFile(path, 'utf8').catch((cause: unknown) => {

@@ -23,8 +23,18 @@ interface Shared {
   readonly isLost?: boolean
 }
 
+/** A browser shares a page as a link with a separate title. The node takes the line before a link for its title. */
+function textIn(fields: FormData | URLSearchParams): string {
+  const text = [...new Set([fields.get('text'), fields.get('url')])].filter((one) => typeof one === 'string' && one).join('\n')
+  const title = String(fields.get('title') ?? '')
+    .replace(/\s+/g, ' ')
+    .trim()
+    .slice(0, 200)
+  return /^https?:\/\/\S+$/.test(text) && title && !title.includes('://') ? `${title}\n${text}` : text
+}
+
 const sharedIn = (fields: FormData | URLSearchParams): Shared => ({
-  text: [...new Set([fields.get('text'), fields.get('url')])].filter((one) => typeof one === 'string' && one).join('\n'),
+  text: textIn(fields),
   files: fields.getAll('files').filter((one): one is File => one instanceof File && one.name !== ''),
 })
 

@@ -69,6 +69,7 @@ function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu,
     sourceName(entry.source, text),
     summary !== undefined && conversationLength(summary, text),
     Boolean(summary?.projectId) && (summary?.projectName ?? text('projects.unnamed')),
+    summary?.uploadedBy && text('tokens.uploaded-by', { name: summary.uploadedBy.name }),
   ]
   const factsText = facts.filter(Boolean).join(' · ')
   return (

@@ -22,7 +22,7 @@ import type { ExitCode } from '../arguments.ts'
 import type { Context } from '../context.ts'
 import { bytes, oneLine } from '../format.ts'
 
-export interface Sending {
+interface Sending {
   address: string
   tokenFile: string
   authority: string | undefined

@@ -29,7 +29,7 @@ export function Head(props: {
 }) {
   const { conversation, editing, edit, titleRef, children } = props
   const text = useText()
-  const { source, projectId, projectName, archived, created } = conversation
+  const { source, projectId, projectName, uploadedBy, archived, created } = conversation
   const isAfterText = useAfterText()
   const original = originalAddress(conversation)
   return (
@@ -44,6 +44,7 @@ export function Head(props: {
       </div>
       <ul className={css.facts}>
         <li>{sourceName(source, text)}</li>
+        {uploadedBy && <li>{text('tokens.uploaded-by', { name: uploadedBy.name })}</li>}
         {projectId && (
           <li>
             <Link href={`/projects/${projectId}`}>

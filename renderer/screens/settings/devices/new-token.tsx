@@ -1,13 +1,14 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { assistantReads } from '../../../../node-core/contract/api/fields.ts'
-import { tokenScopes, tokens } from '../../../../node-core/contract/api/tokens.ts'
+import { type ApiToken, tokenScopes, tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
-import { Field, Select } from '../../../components/forms/fields.tsx'
+import { Checkbox, Field, Select } from '../../../components/forms/fields.tsx'
 import { Form } from '../../../components/forms/form.tsx'
+import { Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
 import { useStatus } from '../../../queries/status.ts'
@@ -19,15 +20,20 @@ const DAY = 86_400_000
 /** Creates an API token and shows its secret once. */
 export function NewToken({ close }: { close: () => void }) {
   const text = useText()
+  const intl = useIntl()
   const now = useNow(60_000)
-  const [secret, setSecret] = useState<string>()
+  const [created, setCreated] = useState<ApiToken & { token: string }>()
   const address = useStatus().data?.address
   return (
     <Modal title={text('tokens.new')} close={close}>
-      {secret ? (
+      {created ? (
         <>
-          <Field label={text('tokens.secret')} data-exact dir="ltr" readOnly ref={select} value={secret} />
-          <CopyButton content={secret} wide />
+          <TokenSecret secret={created.token} />
+          {created.unknownTags && (
+            <Notice kind="warning">
+              <p>{text('tokens.tags.unknown', { names: intl.formatList(created.unknownTags) })}</p>
+            </Notice>
+          )}
           {address && (
             <p>
               {text('tokens.mcp')} <code dir="ltr">{address}/mcp</code>
@@ -44,8 +50,11 @@ export function NewToken({ close }: { close: () => void }) {
           action={(call, field, data) =>
             call(tokens['tokens.create'], {
               name: field('name'),
-              scopes: tokenScopes.slice(0, Number(field('scopes'))),
-              expires: Number(field('days')) > 0 ? now + Number(field('days')) * DAY : null,
+              scopes: [
+                ...tokenScopes.slice(0, Number(field('scopes'))),
+                ...(data.has('messages') ? (['messages'] as const) : []),
+              ],
+              expires: expiryIn(field, now),
               reads: assistantReads.parse(field('reads')),
               tags: field('labels')
                 .split(',')
@@ -54,7 +63,7 @@ export function NewToken({ close }: { close: () => void }) {
               circles: data.getAll('circles').map(String),
             })
           }
-          answered={({ token }) => setSecret(token)}
+          answered={setCreated}
           cancel={close}
         >
           <TokenFields />
@@ -66,20 +75,50 @@ export function NewToken({ close }: { close: () => void }) {
 
 const select = (field: HTMLInputElement | null): void => field?.select()
 
+export function TokenSecret({ secret }: { secret: string }) {
+  const text = useText()
+  return (
+    <>
+      <Field label={text('tokens.secret')} data-exact dir="ltr" readOnly ref={select} value={secret} />
+      <CopyButton content={secret} wide />
+    </>
+  )
+}
+
+/** The time that a form's {@link TokenExpiry} gives. */
+export const expiryIn = (field: (name: string) => string, now: number): number | null =>
+  Number(field('days')) > 0 ? now + Number(field('days')) * DAY : null
+
+/** `days` is preselected, and 0 means never. */
+export function TokenExpiry({ days }: { days: number }) {
+  const text = useText()
+  const intl = useIntl()
+  const inDays = (count: number) =>
+    [String(count), intl.formatNumber(count, { style: 'unit', unit: 'day', unitDisplay: 'long' })] as const
+  return (
+    <Select
+      label={text('tokens.expiry')}
+      name="days"
+      defaultValue={days}
+      options={[...[7, 30, 90, 365].map(inDays), ['0', text('tokens.never')]]}
+    />
+  )
+}
+
 function TokenFields() {
   const text = useText()
   const intl = useIntl()
   const scopeNames = tokenScopes.map((scope) => text(`tokens.scope.${scope}`))
-  const inDays = (days: number) =>
-    [String(days), intl.formatNumber(days, { style: 'unit', unit: 'day', unitDisplay: 'long' })] as const
   return (
     <>
       <Field label={text('tokens.name')} name="name" required />
       <Select
         label={text('tokens.access')}
         name="scopes"
+        more={text('tokens.access.text')}
         options={[1, 2, 3].map((count) => [String(count), intl.formatList(scopeNames.slice(0, count), { type: 'unit' })])}
       />
+      <Checkbox label={text('tokens.messages')} name="messages" />
       <Select
         label={text('readers.choice')}
         name="reads"
@@ -88,12 +127,7 @@ function TokenFields() {
           ['sessions', text('tokens.sessions')],
         ]}
       />
-      <Select
-        label={text('tokens.expiry')}
-        name="days"
-        defaultValue={90}
-        options={[...[7, 30, 90, 365].map(inDays), ['0', text('tokens.never')]]}
-      />
+      <TokenExpiry days={90} />
       <Field label={text('tokens.tags')} name="labels" />
       <TokenProjects />
       <TokenCircles />

@@ -1,8 +1,7 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
-import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
-import { tokens } from '../../../../node-core/contract/api/tokens.ts'
+import { type ApiToken, readsNothing, readsSecretLinks, tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
@@ -10,18 +9,21 @@ import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
-import { useAssistantActivity, useTokens } from '../../../queries/tokens.ts'
+import { useTokens } from '../../../queries/tokens.ts'
 import { AgentSetups } from '../agent-setups.tsx'
 import { NewToken } from './new-token.tsx'
+import { NewUploadToken } from './new-upload-token.tsx'
+import { TokenActivity } from './token-activity.tsx'
 import { useCircleNames } from './token-circles.tsx'
 import { useProjectNames } from './token-projects.tsx'
+import { Uploaders } from './uploaders.tsx'
 
-/** API tokens, and the log of MCP tool calls. */
+/** API tokens, what they have uploaded, and what they and assistants have read. */
 export function TokensSection() {
   const text = useText()
   const { data, error } = useTokens()
   const [, navigate] = useLocation()
-  const [creating, setCreating] = useState(false)
+  const [creating, setCreating] = useState<'token' | 'upload'>()
   return (
     <Page title={text('tokens.title')} lead={text('tokens.lead')}>
       <Actions>
@@ -39,25 +41,28 @@ export function TokensSection() {
               </Entries>
             )}
             <Actions>
-              <Button kind="primary" onClick={() => setCreating(true)}>
+              <Button kind="primary" onClick={() => setCreating('token')}>
                 {text('tokens.new')}
               </Button>
+              <Button onClick={() => setCreating('upload')}>{text('tokens.upload.new')}</Button>
             </Actions>
           </PageSection>
-          <Activity />
+          <Uploaders tokens={data.items} />
+          <TokenActivity />
         </>
       ) : error ? (
         <ErrorNotice error={error} />
       ) : (
         <Loading />
       )}
-      {creating && <NewToken close={() => setCreating(false)} />}
+      {creating === 'token' && <NewToken close={() => setCreating(undefined)} />}
+      {creating === 'upload' && <NewUploadToken close={() => setCreating(undefined)} />}
     </Page>
   )
 }
 
 export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRevoke?: boolean }) {
-  const { id, name, scopes, reads, tags, projects, circles, expires, lastUsed, connector } = token
+  const { id, name, scopes, reads, tags, projects, circles, expires, lastUsed, connector, unknownTags } = token
   const text = useText()
   const intl = useIntl()
   const [asking, setAsking] = useState(false)
@@ -71,9 +76,12 @@ export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRe
         )}
         {limits.length > 0 && ` · ${text('tokens.limited', { names: intl.formatList(limits) })}`}
       </EntryFact>
-      {!scopes.includes('add') && (reads === 'sessions' || tags.length + projects.length === 0) && (
+      {!readsNothing(token) && (reads === 'sessions' || tags.length + projects.length === 0) && (
         <EntryFact>{text(`readers.reads.${reads ?? 'all'}`)}</EntryFact>
       )}
+      {scopes.includes('messages') && <EntryFact>{text('tokens.reads.messages')}</EntryFact>}
+      {readsSecretLinks(token) && <EntryFact>{text('tokens.reads.links')}</EntryFact>}
+      {unknownTags && <EntryFact>{text('tokens.tags.unknown', { names: intl.formatList(unknownTags) })}</EntryFact>}
       <EntryFact>
         {lastUsed === null ? (
           text('tokens.unused')
@@ -98,24 +106,5 @@ export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRe
         </FormDialog>
       )}
     </Entry>
-  )
-}
-
-function Activity() {
-  const text = useText()
-  const items = useAssistantActivity().data?.items ?? []
-  if (items.length === 0) return null
-  return (
-    <PageSection title={text('tokens.activity')}>
-      <Entries>
-        {items.map(({ id, client, tool, subject, time, error }) => (
-          <Entry key={id} name={client} state={error !== null && text('tokens.failed')}>
-            <EntryFact>
-              <code>{tool}</code> <bdi>{subject}</bdi> · <TimeAgo time={time} />
-            </EntryFact>
-          </Entry>
-        ))}
-      </Entries>
-    </PageSection>
   )
 }

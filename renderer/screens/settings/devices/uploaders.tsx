@@ -1,0 +1,74 @@
+import { Link } from 'wouter'
+import { type Uploader, uploads } from '../../../../node-core/contract/api/library/uploads.ts'
+import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { ActionButton } from '../../../components/forms/action-button.tsx'
+import { Switch } from '../../../components/forms/switch.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
+import { useRead } from '../../../queries/api.ts'
+import { presetLibrary } from '../../library/library-state.ts'
+
+/** What each upload token has brought. A revoked token stays listed while the library has conversations from it. */
+export function Uploaders({ tokens }: { tokens: readonly ApiToken[] }) {
+  const text = useText()
+  const { data, error } = useRead(uploads['uploads.list'], {})
+  if (!data) return <ErrorNotice error={error} />
+  const isActive = ({ id }: Uploader): boolean => tokens.some((token) => token.id === id)
+  const unused = tokens.filter(({ id, scopes }) => scopes.includes('upload') && !data.items.some((one) => one.id === id))
+  const items = [
+    ...data.items.filter((one) => one.conversations > 0 || isActive(one)),
+    ...unused.map(({ id, name }) => ({ id, name, conversations: 0, assistants: false })),
+  ].sort((a, b) => a.name.localeCompare(b.name) || a.id.localeCompare(b.id))
+  if (items.length === 0) return null
+  return (
+    <PageSection title={text('tokens.uploads')}>
+      <HelpText>{text('tokens.uploads.text')}</HelpText>
+      <Entries>
+        {items.map((uploader) => (
+          <UploaderEntry key={uploader.id} {...uploader} />
+        ))}
+      </Entries>
+    </PageSection>
+  )
+}
+
+function UploaderEntry({
+  id: token,
+  name,
+  import: run,
+  conversations,
+  assistants,
+}: Omit<Uploader, 'import'> & Partial<Pick<Uploader, 'import'>>) {
+  const text = useText()
+  const count = text('tokens.uploads.count', { count: conversations })
+  return (
+    <Entry
+      name={name}
+      actions={
+        conversations > 0 && (
+          <ActionButton
+            label={text('tokens.uploads.undo')}
+            warning={text('tokens.uploads.undo.text', { name, count: conversations })}
+            action={(call) => call(uploads['uploads.undo'], { token })}
+          />
+        )
+      }
+    >
+      <EntryFact>
+        {run && conversations > 0 ? (
+          <Link href="/" onClick={() => presetLibrary({ import: run, archived: 'both' })}>
+            {count}
+          </Link>
+        ) : (
+          count
+        )}
+      </EntryFact>
+      <Switch
+        label={text('tokens.uploads.allow')}
+        checked={assistants}
+        save={(call, on) => call(uploads['uploads.allow'], { token, assistants: on })}
+      />
+    </Entry>
+  )
+}
