@@ -392,6 +392,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'reports.resolve': 'admin',
   'reports.take-down': 'admin',
   'feed.readers': 'read',
+  'feed.count-posts': 'read',
   'feed.fetch-recent': 'share',
   'feed.list': 'read',
   'feed.set-position': 'write',

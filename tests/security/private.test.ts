@@ -46,6 +46,7 @@ const counts = async () => ({
   pins: await answer('feed.circle', { circle }),
   liked: (await answer('feed.library', { circle, order: 'likes' })).items.length,
   topics: await answer('feed.topics', { circle }),
+  atStake: await answer('feed.count-posts', { circle }),
   shares: await answer('shares.of-circle', { circle }),
   unread: (await answer('notifications.list')).unread,
 })

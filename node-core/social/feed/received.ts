@@ -1,4 +1,5 @@
 /** Measures and removes the private posts of other people. No retention limit applies to them. */
+
 import { setImmediate } from 'node:timers/promises'
 import type { feed, ReceivedPosts } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -6,15 +7,17 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { FeedDeps } from './deps.ts'
+import { countPosts } from './post-counts.ts'
 import type { Posts } from './posts.ts'
 import { loggedPosts } from './timeline.ts'
 
 const POSTS_PER_STEP = 50
 
 export function receivedHandlers(
-  { context: { records, blobs } }: FeedDeps,
+  deps: FeedDeps,
   posts: Posts,
-): Pick<Handlers<typeof feed>, 'feed.storage' | 'feed.remove-copies'> {
+): Pick<Handlers<typeof feed>, 'feed.count-posts' | 'feed.storage' | 'feed.remove-copies'> {
+  const { records, blobs } = deps.context
   /** Newest first. */
   async function* received(account: Did, signal: AbortSignal): AsyncGenerator<StoredPost> {
     let cursor: string | undefined
@@ -27,6 +30,7 @@ export function receivedHandlers(
   }
 
   return {
+    'feed.count-posts': countPosts(deps),
     async 'feed.storage'(_, { account, signal }) {
       const byCircle = new Map<string | undefined, ReceivedPosts>()
       for await (const post of received(account, signal)) {

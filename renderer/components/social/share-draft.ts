@@ -25,6 +25,8 @@ const shareDraft = z.object({
   key: z.string().optional(),
   /** The conversation that was attached to a new post. */
   attached: conversationId.optional(),
+  /** The conversation that the dialog was opened with is left out, which makes this a plain post. */
+  leftOut: z.boolean().optional(),
   /** What the dialog was opened with, so that a phone can open it again when its computer is back. */
   opening: z.object({ source: shareSource, circle: z.string().optional() }).optional(),
 })

@@ -22,6 +22,7 @@ import { Pending } from './controls.tsx'
 import { usePageNotes } from './links/page-notes.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { useReview } from './review/use-review.ts'
+import { SavedTexts } from './saved-texts.tsx'
 import { toggled } from './share-policy.tsx'
 import css from './social.module.css'
 
@@ -92,7 +93,8 @@ function FileForm({ initial, share, close }: { initial: ShareSource; share: Edit
   const preview = usePreview('share-file-preview', shares['shares.preview'], requestFor(previewed, share))
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
   const page = usePageNotes(previewed, preview.data, { drawn: true })
-  const ready = preview.isReady && previewed === source && !tooShort && !page.isLoading
+  const refused = preview.data?.saved ?? []
+  const ready = preview.isReady && refused.length === 0 && previewed === source && !tooShort && !page.isLoading
   const save = async (call: Call): Promise<void> => {
     const page = await call(shares['shares.file'], {
       ...requestFor(source, share),
@@ -131,6 +133,7 @@ function FileForm({ initial, share, close }: { initial: ShareSource; share: Edit
         </>
       }
     >
+      <SavedTexts refused={refused} />
       <p>{text('file.about')}</p>
       {page.notes}
       <div>

@@ -168,7 +168,7 @@ export function Composer({ chat, members, composing, compose, messages, sent }: 
         </IconButton>
       </div>
       <LimitNote field={field} limit={chatLimits.text} />
-      {sharing && <SharePicker chat={chat} close={() => setSharing(false)} />}
+      {sharing && <SharePicker chat={chat} people={members.map(({ id }) => id)} close={() => setSharing(false)} />}
     </div>
   )
 }

@@ -4,25 +4,34 @@ import { useState } from 'react'
 import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { outsideAudience } from '../../../node-core/contract/social/saved-copy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ConversationPicker } from '../../components/social/conversation-picker.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
+import { SavedTexts } from '../../components/social/saved-texts.tsx'
 import { usePreview } from '../../queries/share-preview.ts'
 
-export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
+interface Props {
+  chat: string
+  /** The ids of the other members. */
+  people: readonly string[]
+  close(): void
+}
+
+export function SharePicker({ chat, people, close }: Props) {
   const text = useText()
   const [conversation, setConversation] = useState<ConversationId>()
   return conversation ? (
-    <Confirmation chat={chat} conversation={conversation} close={close} />
+    <Confirmation chat={chat} people={people} conversation={conversation} close={close} />
   ) : (
     <ConversationPicker title={text('chat.share')} pick={setConversation} close={close} />
   )
 }
 
-function Confirmation({ chat, conversation, close }: { chat: string; conversation: ConversationId; close: () => void }) {
+function Confirmation({ chat, people, conversation, close }: Props & { conversation: ConversationId }) {
   const text = useText()
   const [source, setSource] = useState<ShareSource>({
     items: [conversation],
@@ -35,6 +44,7 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
   const request = { ...share, attachments: false }
   const preview = usePreview('chat-share-preview', shares['shares.preview'], request, enabled)
   const shown = enabled ? preview.data : undefined
+  const refused = outsideAudience(shown?.saved ?? [], { people })
   const review = useReview({ preview: shown, source, change, isCurrent: preview.isCurrent, keepsHighlight: true })
   return (
     <ReviewDialog
@@ -49,13 +59,15 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
         <ActionButton
           kind="primary"
           label={text('chat.send')}
-          disabled={!shown?.content.units.length || !preview.isReady}
+          disabled={!shown?.content.units.length || !preview.isReady || refused.length > 0}
           action={(call) =>
             call(chats['chats.send'], { chat, share: { ...share, nameModel: preview.nameModel }, digest: preview.data?.digest })
           }
           done={close}
         />
       }
-    />
+    >
+      <SavedTexts refused={refused} />
+    </ReviewDialog>
   )
 }

@@ -7,10 +7,10 @@ import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
 import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
-import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
+import type { Call } from '../../client.ts'
 import { Button, IconButton } from '../../components/button.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
 import { ActionButton } from '../../components/forms/action-button.tsx'
@@ -28,6 +28,7 @@ import { useChat } from '../../queries/chats.ts'
 import { useCards } from '../../queries/feed.ts'
 import { keyOf, usePages } from '../../queries/social.ts'
 import { useWrite } from '../../queries/write.ts'
+import { BlockDialog } from '../people/block-dialog.tsx'
 import { ChatAvatar } from './avatar.tsx'
 import { Bubble } from './bubble.tsx'
 import css from './chats.module.css'
@@ -209,23 +210,18 @@ function Request({ chat: { id: chat, owner, members } }: { chat: Chat }) {
   const text = useText()
   const [, navigate] = useLocation()
   const from = members.find(({ id }) => id === owner) ?? members[0]
+  const [isBlocking, setBlocking] = useState(false)
+  const decline = (call: Call) => call(chats['chats.delete'], { chat })
+  const leave = (): void => navigate('/messages')
   return (
     <div className={css.footer}>
       <p>{text('chat.request', { name: from?.name ?? '' })}</p>
       <div className={social.row}>
         <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(chats['chats.accept'], { chat })} />
-        {[false, true].map((block) => (
-          <ActionButton
-            key={String(block)}
-            label={text(block ? 'social.verb.block' : 'social.decline')}
-            action={async (call) => {
-              await call(chats['chats.delete'], { chat })
-              if (block && from) await call(people['people.block'], { who: from.id })
-            }}
-            done={() => navigate('/messages')}
-          />
-        ))}
+        <ActionButton label={text('social.decline')} action={decline} done={leave} />
+        {from && <Button onClick={() => setBlocking(true)}>{text('social.verb.block')}</Button>}
       </div>
+      {isBlocking && from && <BlockDialog person={from} also={decline} done={leave} close={() => setBlocking(false)} />}
     </div>
   )
 }

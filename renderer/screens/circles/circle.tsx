@@ -4,18 +4,17 @@ import type { CircleDetail } from '../../../node-core/contract/api/social/circle
 import { assignableRole, circles, DEFAULT_ROTATE_DAYS } from '../../../node-core/contract/api/social/circles.ts'
 import { notificationLevel } from '../../../node-core/contract/api/social/notifications.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
+import type { Person } from '../../../node-core/contract/social/person.ts'
 import { circleVisibility, outranks } from '../../../node-core/contract/social/policy.ts'
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorSubject } from '../../components/errors.ts'
-import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../components/forms/fields.tsx'
 import { Form } from '../../components/forms/form.tsx'
 import { More, Rare } from '../../components/more.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
-import { Confirm } from '../../components/overlays/confirm.tsx'
 import { Pending, Tabs } from '../../components/social/controls.tsx'
 import { Avatar, Monogram, PersonRow } from '../../components/social/person.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
@@ -25,6 +24,7 @@ import { useRead } from '../../queries/social.ts'
 import { useWrite, type Write } from '../../queries/write.ts'
 import own from './circle.module.css'
 import { CirclePosts } from './circle-posts.tsx'
+import { EndingQuestion, MemberQuestion } from './effects.tsx'
 import { InviteButton } from './invite.tsx'
 
 const MAX_FACES = 5
@@ -124,18 +124,15 @@ function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opens
             </Button>
             <ErrorNotice error={end.error} />
             {isAsking && (
-              <Confirm
-                title={text(`social.circle.${ending}`)}
-                action={text(`social.circle.${ending}`)}
-                danger
+              <EndingQuestion
+                circle={circle}
+                ending={ending}
                 close={() => setAsking(false)}
                 confirm={() => {
                   setAsking(false)
                   void end.run(ending)
                 }}
-              >
-                <p>{text('social.final')}</p>
-              </Confirm>
+              />
             )}
           </div>
         </>
@@ -161,11 +158,14 @@ function WaitingForOwner({ circle: { state, confirmed, waiting, owner, can } }: 
   )
 }
 
-function Members({ circle: { id: circle, members, waiting, role: ownRole, can } }: { circle: CircleDetail }) {
+function Members({ circle: detail }: { circle: CircleDetail }) {
+  const { id: circle, members, waiting, role: ownRole, can } = detail
+  const [asked, setAsked] = useState<{ person: Person; change: 'remove' | 'viewer' }>()
   const isLeaving = (who: string): boolean => waiting.some(({ action, person }) => action === 'remove' && person.id === who)
   const text = useText()
   const { run, error, pending } = useWrite(circles['circles.set-role'])
-  const assign = (who: string, role: string) => run({ circle, who, role: assignableRole.parse(role) })
+  const assign = (person: Person, role: string) =>
+    role === 'viewer' ? setAsked({ person, change: role }) : run({ circle, who: person.id, role: assignableRole.parse(role) })
   return (
     <More>
       {members.map(({ person, role, state }) => (
@@ -181,7 +181,7 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
                 label=""
                 aria-label={text('social.circle.role')}
                 value={pending?.who === person.id ? pending.role : role}
-                onChange={({ target }) => assign(person.id, target.value)}
+                onChange={({ target }) => assign(person, target.value)}
                 options={assignableRole.options
                   .filter((one) => outranks(ownRole, one))
                   .map((one) => [one, text(`social.role.${one}`)])}
@@ -191,16 +191,14 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
             <span className={css.badge}>{text(`social.role.${role}`)}</span>
           )}
           {(person.deltaChat || (can.includes('remove') && !isLeaving(person.id) && outranks(ownRole, role))) && (
-            <ActionButton
-              kind="quiet"
-              label={text('social.remove')}
-              warning={text('social.circle.remove')}
-              action={(call) => call(circles['circles.remove'], { circle, who: person.id })}
-            />
+            <Button kind="quiet" onClick={() => setAsked({ person, change: 'remove' })}>
+              {text('social.remove')}
+            </Button>
           )}
         </PersonRow>
       ))}
       <ErrorNotice error={error} />
+      {asked && <MemberQuestion circle={detail} {...asked} close={() => setAsked(undefined)} />}
     </More>
   )
 }

@@ -27,6 +27,7 @@ import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { useFollowersApply } from '../../queries/applies.ts'
 import { useProfile, useRead, useSnapshot } from '../../queries/social.ts'
+import { BlockDialog } from './block-dialog.tsx'
 import { FollowButton } from './follow-button.tsx'
 import { PhoneFriend } from './phone-friend.tsx'
 
@@ -170,12 +171,9 @@ function MoreActions({ person }: { person: PersonDetails }) {
   const text = useText()
   const { id: who, blocked } = person
   const [isReporting, setReporting] = useState(false)
-  const button = (verb: 'mute' | 'unmute' | 'block' | 'remove-follower') => (
-    <ActionButton
-      label={text(`social.verb.${verb}`)}
-      warning={verb === 'block' ? text('social.block.text') : undefined}
-      action={(call) => call(people[`people.${verb}`], { who })}
-    />
+  const [isBlocking, setBlocking] = useState(false)
+  const button = (verb: 'mute' | 'unmute' | 'remove-follower') => (
+    <ActionButton label={text(`social.verb.${verb}`)} action={(call) => call(people[`people.${verb}`], { who })} />
   )
   if (person.self)
     return (
@@ -187,11 +185,12 @@ function MoreActions({ person }: { person: PersonDetails }) {
     <div className={css.card}>
       <div className={css.row}>
         {!blocked && button(person.muted ? 'unmute' : 'mute')}
-        {!blocked && button('block')}
+        {!blocked && <Button onClick={() => setBlocking(true)}>{text('social.verb.block')}</Button>}
         {!blocked && person.follower === 'accepted' && !person.deltaChat && button('remove-follower')}
         {!person.deltaChat && <Button onClick={() => setReporting(true)}>{text('social.report')}</Button>}
       </div>
       <Addresses person={person} />
+      {isBlocking && <BlockDialog person={person} close={() => setBlocking(false)} />}
       {isReporting && <ReportDialog who={who} close={() => setReporting(false)} />}
     </div>
   )

@@ -168,6 +168,10 @@ export function previewLines(preview: SharePreview): string[] {
     ...resultWarnings(preview),
     ...notUnderstoodLines(preview),
     ...(privateQuote ? ['Warning: the quoted post is private. Everyone who gets this share can read the quote.'] : []),
+    ...(preview.saved ?? []).map(
+      ({ author: { name }, circle }) =>
+        `This has text from a private post by ${oneLine(name)}. You can send it only to them${circle ? ` or to the circle ${oneLine(circle.name)}` : ''}.`,
+    ),
     ...stakeholders.map(({ who, reachable }) => `${oneLine(who)} ${reachable ? 'will' : 'cannot'} be asked for consent.`),
   ]
 }

@@ -1,5 +1,8 @@
 /** `vivim circle`. */
+
 import { assignableRole, type Circle, type CircleDetail } from '../../../contract/api/social/circles.ts'
+import type { feed } from '../../../contract/api/social/feed.ts'
+import type { Output } from '../../../contract/method.ts'
 import { circleVisibility } from '../../../contract/social/policy.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -35,6 +38,37 @@ const withCircle = (
     (result) => ('members' in result ? detailLines(result) : 'Done.'),
   )
 
+type PostCounts = Output<(typeof feed)['feed.count-posts']>
+
+/** Runs a change that takes posts away, and says how many. They are counted first, because they go with the change. */
+function withEffects(
+  context: Context,
+  { name, who }: { name: string; who?: string },
+  change: (node: NodeClient, circle: string, signal: AbortSignal) => Promise<CircleDetail | object>,
+  describe: (counts: PostCounts) => string,
+): Promise<0> {
+  let effects: string[] = []
+  return printResult(
+    context,
+    async (node, signal) => {
+      const circle = await findCircle(node, name, signal)
+      const { state, members } = await node.call('circles.get', { circle }, signal)
+      const member = members.find(({ person }) => [person.id, person.handle].includes(who?.replace(/^@/, '') ?? ''))
+      if (state === 'active' && (member || !who))
+        effects = [describe(await node.call('feed.count-posts', { circle, person: member?.person.id }, signal))]
+      return await change(node, circle, signal)
+    },
+    (result) => [...effects, ...('members' in result ? detailLines(result) : ['Done.'])],
+  )
+}
+const circleLoses = ({ written, replies }: PostCounts, whose: string): string =>
+  `The circle loses ${pluralize(written, 'post')} of ${whose}, with ${replies} ${replies === 1 ? 'reply' : 'replies'}.`
+const endings = {
+  leave: (counts: PostCounts) => `You lose ${pluralize(counts.readable, 'post')}. ${circleLoses(counts, 'yours')}`,
+  delete: ({ readable, written }: PostCounts) =>
+    `The circle had ${pluralize(readable + written, 'post')}. Each author keeps their own.`,
+}
+
 const settingOptions = {
   'visibility': {
     type: 'string',
@@ -61,8 +95,12 @@ const simple = (verb: string, method: 'get' | 'accept' | 'leave' | 'rotate' | 'd
     least: 1,
     options: {},
     examples: [[`circle ${verb} Family`, 'by name or id']],
-    run: ({ words: [name = ''], context }) =>
-      withCircle(context, name, (node, circle, signal) => node.call(`circles.${method}`, { circle }, signal)),
+    run({ words: [name = ''], context }) {
+      const ask = (node: NodeClient, circle: string, signal: AbortSignal) => node.call(`circles.${method}`, { circle }, signal)
+      return method === 'leave' || method === 'delete'
+        ? withEffects(context, { name }, ask, endings[method])
+        : withCircle(context, name, ask)
+    },
   })
 
 const pinning = (verb: 'pin' | 'unpin'): Command =>
@@ -132,10 +170,14 @@ export const circleCommands: readonly Command[] = [
     least: 2,
     options: roleOption,
     examples: [['circle set-role Family bo@example.org --role viewer', 'WHO can also be a DID or an invite link']],
-    run: ({ words: [name = '', who = ''], values: { role = 'member' }, context }) =>
-      withCircle(context, name, (node, circle, signal) =>
-        node.call('circles.set-role', { circle, who, role: assignableRole.parse(role) }, signal),
-      ),
+    more: 'Making someone a viewer takes their posts out of the circle.',
+    run({ words: [name = '', who = ''], values: { role = 'member' }, context }) {
+      const ask = (node: NodeClient, circle: string, signal: AbortSignal) =>
+        node.call('circles.set-role', { circle, who, role: assignableRole.parse(role) }, signal)
+      return role === 'viewer'
+        ? withEffects(context, { name, who }, ask, (counts) => circleLoses(counts, 'theirs'))
+        : withCircle(context, name, ask)
+    },
   }),
   command({
     name: 'circle remove',
@@ -143,9 +185,14 @@ export const circleCommands: readonly Command[] = [
     words: 'CIRCLE WHO',
     least: 2,
     options: {},
-    examples: [['circle remove Family bo@example.org', 'they cannot read new shares']],
+    examples: [['circle remove Family bo@example.org', 'they lose the circle’s posts, and theirs leave the circle']],
     run: ({ words: [name = '', who = ''], context }) =>
-      withCircle(context, name, (node, circle, signal) => node.call('circles.remove', { circle, who }, signal)),
+      withEffects(
+        context,
+        { name, who },
+        (node, circle, signal) => node.call('circles.remove', { circle, who }, signal),
+        (counts) => `They lose ${pluralize(counts.readable, 'post')}. ${circleLoses(counts, 'theirs')}`,
+      ),
   }),
   command({
     name: 'circle edit',

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
+import type { Circle } from '../../../contract/api/social/circles.ts'
 import {
   MAX_AVATAR_BYTES,
   MAX_BIO_LENGTH,
@@ -128,8 +129,6 @@ const changes = (
     ['unfollow', 'people.unfollow', 'stops following a person'],
     ['mute', 'people.mute', 'hides a person’s posts and notifications'],
     ['unmute', 'people.unmute', 'shows a muted person again'],
-    ['block', 'people.block', 'ends follows both ways and refuses a person’s content'],
-    ['unblock', 'people.unblock', 'removes a block'],
   ] as const
 ).map(([name, method, summary]) =>
   command({
@@ -142,6 +141,44 @@ const changes = (
       printResult(context, (node, signal) => node.call(method, { who }, signal), personLine),
   }),
 )
+
+const block = command({
+  name: 'block',
+  summary: 'takes your private posts back from a person, ends follows both ways and refuses their content',
+  words: 'WHO',
+  least: 1,
+  examples: [['block bob@example.org', 'by address; a DID or an invite link also works']],
+  more: 'They can still read your public pages, and your replies in other people’s threads.',
+  run({ words: [who = ''], context }) {
+    let common: Circle[] = []
+    return printResult(
+      context,
+      async (node, signal) => {
+        const person = await node.call('people.block', { who }, signal)
+        common = (await node.call('circles.list', { member: person.id, limit: 200 }, signal)).items
+        return person
+      },
+      (person) => [
+        personLine(person),
+        ...common.map(
+          ({ name, role }) =>
+            `You are both still in the circle ${oneLine(name)}.${role === 'owner' ? ' “vivim circle remove” removes them.' : ''}`,
+        ),
+      ],
+    )
+  },
+})
+
+const unblock = command({
+  name: 'unblock',
+  summary: 'removes a block',
+  words: 'WHO',
+  least: 1,
+  examples: [['unblock bob@example.org', 'by address; a DID or an invite link also works']],
+  more: 'They get your posts from before the block again, and never those from during it.',
+  run: ({ words: [who = ''], context }) =>
+    printResult(context, (node, signal) => node.call('people.unblock', { who }, signal), personLine),
+})
 
 const requests = command({
   name: 'requests',
@@ -231,6 +268,8 @@ export const peopleCommands = [
   set,
   ...lists,
   ...changes,
+  block,
+  unblock,
   requests,
   settle('requests.accept', 'accepts a request', 'Accepted.'),
   settle('requests.decline', 'declines a request', 'Declined.'),

@@ -235,6 +235,23 @@ export const feed = defineMethods({
     output: pageOf(person),
     errors: ['not-found'],
   },
+  'feed.count-posts': {
+    ...read,
+    http: 'GET /api/v1/feed/post-counts',
+    shows: ['timeline', 'post', 'shares', 'circle'],
+    summary: 'Counts the private posts that a block, a removal or leaving would take away, among those that this node holds.',
+    reads: 'library',
+    input: z.strictObject({
+      person: actorId.optional().describe('Defaults to you.'),
+      circle: circleId.optional().describe('Counts this circle’s posts. Without it, counts your own private posts.'),
+    }),
+    output: z.object({
+      readable: count.describe('Other people’s posts that the person can read.'),
+      written: count.describe('The person’s own posts.'),
+      replies: count.describe('The replies under those.'),
+    }),
+    errors: ['not-found'],
+  },
   'feed.fetch-recent': {
     ...write,
     http: 'POST /api/v1/feed/fetch-recent',

@@ -171,14 +171,14 @@ export const people = defineMethods({
     ...change,
     http: 'POST /api/v1/people/block',
     protective: true,
-    summary: 'Ends follows both ways and refuses new content.',
+    summary: 'Ends follows both ways, takes your private posts back from the person, and refuses new content.',
     reads: 'nothing',
   },
   'people.unblock': {
     ...change,
     reads: 'nothing',
     http: 'POST /api/v1/people/unblock',
-    summary: 'Unblocks a person. Follows are not restored.',
+    summary: 'Unblocks a person. They get your posts from before the block again. Follows are not restored.',
   },
   'requests.list': {
     ...read,

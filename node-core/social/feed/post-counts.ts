@@ -1,0 +1,48 @@
+/** Counts what a block, a removal or leaving a circle would take away, for the dialogs that ask first. */
+import type { feed } from '../../contract/api/social/feed.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handler } from '../../contract/method.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { FeedDeps } from './deps.ts'
+import { isClosed, isExpired } from './rules.ts'
+import { lists } from './timeline.ts'
+
+const POSTS_PER_STEP = 200
+
+export function countPosts({
+  context,
+  circles,
+  responses,
+  sharing,
+  timeline,
+}: FeedDeps): Handler<(typeof feed)['feed.count-posts']> {
+  async function canRead(account: Did, post: StoredPost, who: string): Promise<boolean> {
+    if (who === account) return true
+    if (post.author === account) return (await sharing.authorize(account, post.id, who, 'view')).allowed
+    // Only its author knows the readers of a post that is not for the whole circle.
+    const readers = await sharing.fellowReaders(account, post)
+    return readers.size === 0 || readers.has(who)
+  }
+
+  return async ({ person, circle }, { account, scope }) => {
+    if (circle && !(await circles.roster(account, circle))) throw new VivimError('not-found', 'You are in no such circle.')
+    const who = person ?? account
+    const closed = await closedPosts(scope)
+    const counts = { readable: 0, written: 0, replies: 0 }
+    let cursor: string | undefined
+    do {
+      const rows = await timeline.scan(account, circle ? lists.circle(circle) : lists.person(account), cursor, POSTS_PER_STEP)
+      for (const post of rows.flatMap(({ entry }) => entry?.post ?? [])) {
+        if (post.audience === 'public' || isClosed(post, closed) || isExpired(post, context.clock.now())) continue
+        if (post.author === who) {
+          counts.written++
+          counts.replies += await responses.count(account, post.id, 'reply')
+        } else if (await canRead(account, post, who)) counts.readable++
+      }
+      cursor = rows.at(-1)?.next ?? undefined
+    } while (cursor)
+    return counts
+  }
+}

@@ -1,0 +1,101 @@
+/** The dialogs that take posts away say what will happen, and the share dialog explains a saved copy's limit. */
+import { afterAll, expect, it } from 'vitest'
+import { done, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
+import { axeFindings } from '../kit/dom/axe.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, publish } from '../kit/social/feed.ts'
+
+const ada = await socialNode({ handle: 'ada' })
+const bo = await socialNode({ handle: 'bo' })
+afterAll(() => Promise.all([ada.close(), bo.close()]))
+
+/** Ada has two posts in the circle. Bo has one, with a reply. */
+async function circleWithPosts(name: string) {
+  const circle = await circleOf(ada, name, [bo])
+  const policy = { circles: [circle] }
+  const posts = [await publish(ada, 'Rye bread', policy), await publish(ada, 'Lentil soup', policy)]
+  await ada.call('feed.reply', { id: await publish(bo, 'Plum jam', policy), text: 'Lovely' })
+  await settled(ada, bo)
+  return { circle, posts }
+}
+const question = async () => within(await screen.findByRole('alertdialog'))
+async function confirm(name: string): Promise<void> {
+  await user.click((await question()).getByRole('button', { name }))
+  await done()
+  await settled(ada, bo)
+}
+const membersOf = async (circle: string) => (await ada.call('circles.get', { circle })).members.map(({ role }) => role)
+
+it('counts the posts on both sides before removing a member', async () => {
+  const { circle } = await circleWithPosts('Kitchen')
+  await openApp(ada, `/circles/${circle}?tab=members`)
+  await press('Remove')
+  await shows('Remove bo from Kitchen?')
+  await shows(/bo loses 2 posts/)
+  await shows('The circle loses 1 post by bo, with 1 reply.')
+  expect(await axeFindings(screen.getByRole('alertdialog'))).toEqual([])
+  await confirm('Remove')
+  expect([await feedIds(bo, { circle, person: ada.did }), await feedIds(ada, { circle, person: bo.did })]).toEqual([[], []])
+})
+
+it('asks before making a member a viewer', async () => {
+  const { circle } = await circleWithPosts('Garden')
+  await openApp(ada, `/circles/${circle}?tab=members`)
+  await loaded()
+  await user.click(within(screen.getByRole('main')).getByRole('button', { name: 'More' }))
+  await user.selectOptions(await screen.findByRole('combobox', { name: 'Role' }), 'viewer')
+  await shows('The circle loses 1 post by bo, with 1 reply.')
+  expect(await membersOf(circle)).toEqual(['owner', 'member'])
+  await confirm('Make viewer')
+  expect(await membersOf(circle)).toEqual(['owner', 'viewer'])
+})
+
+it('tells a viewer why there is no reply field', async () => {
+  const { circle, posts } = await circleWithPosts('Library')
+  await ada.call('circles.set-role', { circle, who: bo.did, role: 'viewer' })
+  await settled(ada, bo)
+  await openApp(bo, `/post/${posts[0]}`)
+  await shows('You are a viewer in this circle, so you can only read.')
+})
+
+it.for([
+  ['Leave circle', () => bo, /You lose 2 posts by other members. ada is told/],
+  ['Delete circle', () => ada, /The circle ends for 2 members, with 3 posts/],
+] as const)('says what “%s” takes away', async ([action, nodeOf, words]) => {
+  const { circle } = await circleWithPosts(action.slice(0, 5))
+  await openApp(nodeOf(), `/circles/${circle}`)
+  await loaded()
+  await user.click(within(screen.getByRole('main')).getByText('Settings'))
+  await press(action)
+  await shows(words)
+  await confirm(action)
+  expect((await bo.call('circles.list', {})).items.map(({ id }) => id)).not.toContain(circle)
+})
+
+it('declines an invitation from its notification', async () => {
+  const { id: circle } = await ada.call('circles.create', { name: 'Choir' })
+  await ada.call('circles.invite', { circle, who: bo.address })
+  await settled(ada, bo)
+  await openApp(bo, '/notifications')
+  await press('Decline')
+  await done()
+  await settled(ada, bo)
+  expect(await membersOf(circle)).toEqual(['owner'])
+})
+
+it('removes a blocked person from the circles that are ticked in the dialog', async () => {
+  const [ticked, other] = [await circleWithPosts('Hikers'), await circleWithPosts('Rowers')]
+  await circleOf(bo, 'Neighbours', [ada])
+  const held = (await feedIds(bo, { person: ada.did })).length
+  await openApp(ada, `/people?${new URLSearchParams({ id: bo.did })}`)
+  await loaded()
+  await user.click(within(screen.getByRole('main')).getAllByRole('button', { name: 'Options' })[0])
+  await press('Block')
+  await shows(new RegExp(`bo loses ${held} posts that you shared privately`))
+  await shows('You are both in Neighbours.')
+  await user.click(await screen.findByRole('checkbox', { name: 'Also remove bo from Hikers' }))
+  expect(await axeFindings(screen.getByRole('alertdialog'))).toEqual([])
+  await confirm('Block')
+  expect([await membersOf(ticked.circle), await membersOf(other.circle)]).toEqual([['owner'], ['owner', 'member']])
+  await shows('You have blocked bo')
+})
