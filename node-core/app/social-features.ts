@@ -129,12 +129,17 @@ export const socialFeatures = networkFeatures
       const { createSharing } = await import('../social/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       const { scoped } = await import('../library/conversations/index.ts')
+      const { closedSources } = await import('../library/projects/closed.ts')
       const { wholeConversation } = await import('../library/sessions/whole-conversation.ts')
       const { createIdentities } = await import('./identities.ts')
       const { createProjectLinks } = await import('../social/projects/links.ts')
       return createSharing(context, {
         conversationOf: async (call, id) =>
           wholeConversation(library.library, await library.library.find(scoped(context.accountOf, call), id)),
+        async closedSources(account, ids) {
+          const { id } = context.accountOf(account)
+          return await closedSources(library.library, await library.projects.index.groups(id), id, ids)
+        },
         identityOf: createIdentities(context),
         delivery,
         reconcile,

@@ -113,6 +113,31 @@ const kinds = {
     action: 'Let both computers sync, or revoke the share and share the conversation again.',
     screen: '/shares',
   },
+  'share-private': {
+    text: 'Your share “{subject}” was not sent, because its conversation is private now.',
+    action: 'Find its ID with “vivim share list”, and run “vivim share revoke ID”. To send it, lift Private.',
+    screen: '/shares',
+  },
+  'share-deleted': {
+    text: 'Your share “{subject}” was not sent, because you deleted its conversation.',
+    action: 'Find its ID with “vivim share list”, and run “vivim share revoke ID”. To send it, run “vivim share edit ID”.',
+    screen: '/shares',
+  },
+  'share-hidden-word': {
+    text: 'Your share “{subject}” was not sent, because it shows one of your hidden words.',
+    action: 'Find its ID with “vivim share list”, and run “vivim share edit ID --redact WORD”.',
+    screen: '/shares',
+  },
+  'share-unchecked': {
+    text: 'Your share “{subject}” was not sent, because its text could not be checked on this computer.',
+    action: 'Let your computers sync, or revoke the share.',
+    screen: '/shares',
+  },
+  'updates-private': {
+    text: 'Your share “{subject}” is no longer updated automatically, because its conversation is private now.',
+    action: 'Its readers keep what was sent. To end this notice, run “vivim share follow ID --stop”.',
+    screen: '/shares',
+  },
   'share-other-branch': {
     text: 'A document in your share “{subject}” holds text from another branch of the chat.',
     action:

@@ -25,4 +25,18 @@ describe.for(globSync('*/restrictions', { cwd: import.meta.dirname }))('the stor
     const { conversations } = await ada.call('conversations.remains', { conversations: [made.original] })
     expect(conversations).toMatchObject([{ id: made.branch }])
   })
+
+  it('shows no more of a share when it is built again from a part of its conversation', async () => {
+    const [first] = (await ada.call('conversations.units', { conversation: made.original })).items
+    await ada.call('shares.edit', { share: made.hidden.id, omit: [first.message] })
+    const { content } = await ada.call('shares.get', { share: made.hidden.id })
+    expect(content?.units.map(({ text }) => text)).toEqual(made.hidden.content.units.slice(1).map(({ text }) => text))
+  })
+
+  it('withholds a scheduled share once its conversation is private', async () => {
+    const waitsFor = async () => (await ada.call('shares.get', { share: made.scheduled })).waitsFor
+    expect(await waitsFor()).toBeUndefined()
+    await ada.call('projects.set-private', { conversations: [made.original], private: true })
+    expect(await waitsFor()).toBe('private')
+  })
 })

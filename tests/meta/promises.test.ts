@@ -48,6 +48,7 @@ const defences = {
     'node-core/library/search/secrets: gives an assistant the same answer for a right and a wrong guess at a credential',
     'node-core/library/redaction/bare-secrets: is removed where the conversation repeats it',
     'tests/social/meaning: gives the model no credential',
+    'tests/security/edited-passages: gives the edited passage in',
     'tests/social/search: gives an assistant the same answer for a right and a wrong guess at a credential in a post',
   ],
   'An assistant or token, and Private': [
@@ -55,6 +56,7 @@ const defences = {
     'tests/security/private: is absent from every method that lists something',
     'tests/security/private: is not found by any of its ids',
     'tests/security/private: is absent from every MCP tool',
+    'tests/security/closed-copies: closes its branch to assistants',
     'tests/security/private-work: becomes private when it grows by a /cd, and stays so after a restart',
     'tests/security/private-work: is private if it continues a conversation that became private',
     'tests/security/private-unknown: is closed to assistants while any project is private',
@@ -195,7 +197,11 @@ const statements = {
   "closes a share's link": ['tests/social/closing: revokes, lists and exports while'],
   'npm run demo': ['tests/social/demo: starts two connected nodes'],
   'Your friend reads it at once': ['tests/network/invite-browsers: invites someone new to an imported conversation'],
-  'with secrets redacted': ['tests/e2e/share-commands: redacts private words and a secret'],
+  'with secrets redacted': [
+    'tests/e2e/share-commands: redacts private words and a secret',
+    'tests/security/only-removes: reveals no word by any order',
+    'tests/security/leaving: is withheld with a problem',
+  ],
   'From a terminal': ['tests/network/readme-commands: delivers the share of the README’s commands'],
   'Networking is off until you turn it on': ['tests/network/relay: opens no connection when networking is off'],
   'They exchange everything else by mail': [

@@ -1,5 +1,6 @@
 /** The interface of projects for other features. */
 
+export type { ClosedSources } from './closed.ts'
 export { copyOriginals, copyPairs, recordOriginals } from './copies.ts'
 export { currentBranch } from './current-branch.ts'
 export { closedDownloads, uploaders } from './downloads.ts'

@@ -2,6 +2,7 @@
 
 import { withAllowance } from '../../base/allowance.ts'
 import { confirmedTime } from '../../base/clock-check.ts'
+import type { WaitReason } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { takesPrivate } from '../../contract/social/actor-kind.ts'
@@ -21,6 +22,7 @@ import {
   shares,
   viewCounts,
 } from './store.ts'
+import { whyWithheld } from './withheld.ts'
 
 export interface Access {
   account: Did
@@ -31,6 +33,8 @@ export interface Access {
   rosters: Roster[]
   /** The people who were blocked when the share was made. Unless it is public, `facts` has them as exceptions. */
   madeDuringBlockOf: string[]
+  /** Why it would not be sent even with its consent and at its date. */
+  withheld?: WaitReason | undefined
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
 }
@@ -90,12 +94,14 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
   const blocked = progress.published === undefined ? await blockedReaders(deps, account) : []
   const madeDuringBlockOf = [...new Set([...(noted ?? []), ...blocked])]
   const confirmed = confirmedTime(deps.context.clock)
-  const stage = hasConsent(share.rule, answers) ? 'published' : 'awaiting-consent'
+  const withheld = await whyWithheld(deps, account, share, progress)
+  const stage = hasConsent(share.rule, answers) ? (withheld ? 'withheld' : 'published') : 'awaiting-consent'
   const rosters = await Promise.all(policy.circles.map((circle) => deps.circles.roster(account, circle)))
   return {
     account,
     share,
     answers,
+    withheld,
     madeDuringBlockOf,
     progress,
     rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
@@ -150,6 +156,7 @@ export function stateOf({
   if (stage === 'draft' || stage === 'revoked') return stage
   if (now >= (policy.expires ?? Infinity)) return 'expired'
   if (stage === 'awaiting-consent') return 'pending'
+  if (stage === 'withheld') return policy.starts === null ? 'pending' : 'scheduled'
   return now < (policy.starts ?? 0) ? 'scheduled' : 'active'
 }
 

@@ -5,6 +5,7 @@ import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { PackageRef } from '../../contract/social/post.ts'
 import type { SharePackage } from '../../contract/social/share-package.ts'
+import type { ClosedSources } from '../../library/projects/index.ts'
 import type { ReadNames } from '../../library/redaction/index.ts'
 import type { FindSession, WholeConversation } from '../../library/sessions/index.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
@@ -78,6 +79,7 @@ export interface SharingServices {
   repairSessions(account: Did, items?: readonly string[]): Promise<void>
   /** Error: `not-found`. */
   conversationOf(call: AccountCall, conversation: ConversationId): Promise<WholeConversation>
+  closedSources(account: Did, conversations: readonly string[]): Promise<ClosedSources>
   findSession: FindSession
   projectLinks: ProjectLinks
   posts: StoredPosts

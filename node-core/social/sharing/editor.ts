@@ -28,6 +28,7 @@ import { isWithin, mergePolicies } from './rules.ts'
 import { requireSavedAudiences } from './saved-copies.ts'
 import { asRevoked, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
+import { closedSourcesOf, leavesLater } from './withheld.ts'
 
 const MAX_DRAFTS = 200
 
@@ -181,8 +182,8 @@ export async function saveShare(
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
-  // An existing share of a private conversation can be narrowed, but reaches nobody new.
-  if (old.draft || hasInvite || !isWithin(policy, old.policy))
+  // An existing share of a private conversation can be narrowed, but reaches nobody new. An update is checked again, because preparing it takes a while.
+  if (old.draft || hasInvite || taken || !isWithin(policy, old.policy))
     await requireShareable(deps.library, call, old.snapshot?.source.items)
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
   // The epoch decides which new members get the share.
@@ -214,6 +215,7 @@ export async function saveShare(
     const { content } = await wholeOf(open, account, id, snapshot)
     Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
+  if (existing && leavesLater(share) && (await closedSourcesOf(deps, account, share)).hasDeleted) share.keptAfterDeletion = true
   await requireSavedAudiences(deps, call, share, old, hasInvite)
   await removeWiderQuotes(deps, open, account, old, policy)
   const blocked = old.draft && !draft ? await blockedReaders(deps, account) : []

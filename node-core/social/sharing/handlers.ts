@@ -79,6 +79,7 @@ export function shareHandlers(
       rule,
       views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
+      waitsFor: access.withheld,
       delivery,
       noRecipients: delivery ? undefined : await noRecipientsOf(deps, access, address !== undefined && address.state !== 'none'),
       notTold: await notToldOf(deps, access),

@@ -18,6 +18,7 @@ import { consentAsk, consentCancel, piecesOf } from './messages.ts'
 import { needsPackage } from './packages.ts'
 import { liveEditionOf } from './recipients.ts'
 import { datedChanges, dueShares, type Progress, progresses, type StoredShare, seenEpochs, shares } from './store.ts'
+import { noteWaiting, waitingOf } from './waiting.ts'
 
 const RETRY_DELAY = 60_000
 /** How often a date that waits for another clock is looked at. */
@@ -145,7 +146,7 @@ export async function publishNew(
     const access = await advance(deps, batch, found)
     if (access !== found) batch.add(progresses, id, access.progress)
     const post = ownPost(access)
-    const isDone = !post || (await deps.announce.newPost(batch, account, post))
+    const isDone = !access.withheld && (!post || (await deps.announce.newPost(batch, account, post)))
     const at = nextChange(access)
     if (!isDone) markDue(deps, batch, id)
     else if (at < Infinity) batch.add(dueShares, id, { share: id, at })
@@ -187,6 +188,7 @@ export function createPublisher(
       const found = loaded && { ...loaded, facts: { ...loaded.facts, now: confirmedTime(clock) } }
       const advanced = found && (await (isHeld(found) ? hold : advance)(deps, batch, found))
       if (advanced && advanced !== found) batch.put(progresses, id, advanced.progress)
+      await noteWaiting(batch, id, found)
       return advanced
     })
     if (access && isHeld(access)) return confirmedTime(clock) + RETRY_DELAY
@@ -267,6 +269,7 @@ export function createPublisher(
     await markBlockChanges(deps, account, (batch, id) => markDue(deps, batch, id))
     await markMisdated(account)
     const records = deps.context.records(account)
+    for (const id of (await waitingOf(deps, account)).released) await records.update((batch) => markDue(deps, batch, id))
     // Only sync brings concurrent versions. Looking once after each sync also keeps a share that fails from being marked in a loop.
     await records.cached([], 'merged shares', () => markMerged(account))
     for (;;) {

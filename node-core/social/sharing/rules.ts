@@ -23,7 +23,7 @@ export interface Viewer {
 }
 export interface ShareFacts {
   policy: Policy | undefined
-  stage: 'draft' | 'awaiting-consent' | 'published' | 'revoked'
+  stage: 'draft' | 'awaiting-consent' | 'withheld' | 'published' | 'revoked'
   views: number
   now: number
 }
@@ -44,7 +44,7 @@ export function decide({ policy, stage, views, now }: ShareFacts, viewer: Viewer
   if (stage === 'revoked') return deny(stage)
   if (viewer.isOwner) return { allowed: true }
   if (!policy) return deny('no-policy')
-  if (stage !== 'published') return deny(stage)
+  if (stage !== 'published') return deny(stage === 'withheld' ? 'not-started' : stage)
   if (viewer.isBlocked) return deny('blocked')
   if (policy.except.some((id) => id === viewer.id)) return deny('excluded')
   const reason = audienceDenial(policy, viewer, action)

@@ -48,6 +48,7 @@ import { createAdditions } from './updates/additions.ts'
 import { createUpdates } from './updates/handlers.ts'
 import { createUnchanged } from './updates/unchanged.ts'
 import { visiblePost } from './visible.ts'
+import { listWaitingShares } from './waiting.ts'
 import { withinScope } from './within-scope.ts'
 
 const NEWCOMER_WAIT_MS = 3000
@@ -85,7 +86,7 @@ export function createSharing(
   const task = createHomeTask(context, {
     name: 'publishing shares',
     isHome: (account) => delivery.isHome(account),
-    watches: ['sharing.due', 'circles.', 'delivery.home', 'people.blocked'],
+    watches: ['sharing.due', 'circles.', 'delivery.home', 'people.blocked', 'projects.', 'sharing.words'],
     run: publish,
   })
   const downloads = createDownloads(deps, openPackage, stopping.signal)
@@ -94,6 +95,7 @@ export function createSharing(
   const returnedFiles = createReturnedFiles(deps, openPackage, stopping.signal)
   reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish, returnedFiles))
   listMixedShares(deps, openPackage, stopping.signal)
+  listWaitingShares(deps)
   receiveAnswers(deps, publish)
   answerRequests(deps)
   /** A large circle's earlier posts take minutes to queue, and the answer to an invite must not wait for them. */

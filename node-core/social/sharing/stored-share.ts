@@ -72,6 +72,8 @@ export const storedShare = z.object({
   revokedTitle: z.string().optional(),
   /** The conversations that a revoked share came from. If one is private or deleted, that also applies to `revokedTitle`. */
   revokedFrom: z.array(z.string()).optional(),
+  /** The user saved the share after one of its conversations was deleted, so that deletion does not withhold it. */
+  keptAfterDeletion: z.boolean().optional(),
   policy,
   linkKey: symmetricKey,
   /** Whether people with the link may reply. Absent for a link of a release up to 0.7.0, which stays read-only. */

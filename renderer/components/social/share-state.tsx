@@ -35,6 +35,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
   const computer = useAwaitedComputer(delivery?.state === 'waiting')
   if (share.hostedLink?.state !== 'live' && share.hostedLink?.deletingFrom.length) return [text('links.revoking'), CircleAlert]
+  if (share.waitsFor) return [text(`places.state.withheld.${share.waitsFor}`), CircleAlert]
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]

@@ -77,6 +77,13 @@ async function sayWhatWaits({ terminal, signal }: Context, node: NodeClient): Pr
     terminal.say(`It waits for your computer “${oneLine(name ?? '')}”. To send from this one: vivim home set`)
 }
 
+const waitReasons = {
+  'private': 'its conversation is private',
+  'deleted': 'its conversation was deleted',
+  'hidden-word': 'it shows one of your hidden words',
+  'unchecked': 'its text could not be checked',
+}
+
 /** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
 function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
   const { terminal, signal } = context
@@ -292,6 +299,7 @@ export const shareCommands: readonly Command[] = [
         pageLines('Nothing shared yet.', (share: Followed) => [
           ...followedLines(share),
           ...(share.state === 'active' && share.policy.expires ? [`  Expires ${formatDateTime(share.policy.expires)}.`] : []),
+          ...(share.waitsFor ? [`  Held back: ${waitReasons[share.waitsFor]}.`] : []),
           ...(share.reachable === false ? ['  Others cannot open it on the web.'] : []),
           ...(share.linkLostAt ? [`  Links sent before ${formatDateTime(share.linkLostAt)} no longer open.`] : []),
           ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),

@@ -167,11 +167,19 @@ const hostedLink = z.object({
   deletingFrom: z.array(z.string()).describe('Hosts that have yet to confirm a deletion. Until then, a link there may open.'),
 })
 
+const waitReason = z.enum(['private', 'deleted', 'hidden-word', 'unchecked'])
+export type WaitReason = z.output<typeof waitReason>
+
 const shareState = z.enum(['draft', 'pending', 'scheduled', 'active', 'expired', 'revoked'])
 export const share = z
   .object({
     id: postId,
     state: shareState.describe('`pending`: the consent rule is not met.'),
+    waitsFor: waitReason
+      .optional()
+      .describe(
+        'Why a scheduled or pending share will not leave: its conversation is private or deleted, it shows a word that is now hidden, or its text could not be checked.',
+      ),
     title: z.string().nullable(),
     summary: z.string(),
     created: time,

@@ -18,7 +18,7 @@ import { loadAccess, stateOf } from '../access.ts'
 import { type AccountCall, requireShareable } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
-import { conversationOf, type StoredShare } from '../store.ts'
+import { conversationOf, type StoredShare, shares, titleOf } from '../store.ts'
 import { prepareUpdate, type Update, updatable } from './update.ts'
 
 const QUIET_MS = DAY
@@ -27,12 +27,17 @@ const POLL_MS = 1000
 const IDLE_POLL_MS = 60_000
 const MAX_FOLLOWED = 20
 
-const followed = followingState.extend({ node: z.string(), onDisk: z.boolean() })
+const followed = followingState.extend({
+  node: z.string(),
+  onDisk: z.boolean(),
+  /** Automatic updates stopped because the conversation became private. */
+  isPrivate: z.boolean().optional(),
+})
 type Followed = z.output<typeof followed>
 const followedShares = defineCollection({
   name: 'sharing.following',
   source: 'none',
-  subject: { post: 'key', shares: 'any' },
+  subject: { post: 'key', shares: 'any', account: ({ isPrivate }: Followed) => isPrivate !== undefined },
   schema: followed,
   // A device that withdrew the permission to send automatically must not lose to the watching node's bookkeeping.
   merge: (older, newer) => ({ ...newer, automatic: older.automatic && newer.automatic }),
@@ -138,10 +143,14 @@ export function createFollower(
     Object.assign(watch, { conversation: version, share: shareVersion })
     if (isSent)
       watch.share = JSON.stringify([(await loadAccess(deps, account, id))?.share.snapshot?.time, true, access.share.policy])
-    await note(account, id, { waiting, ...(hasChanged && { changed: clock.now() }) })
+    await note(account, id, {
+      waiting,
+      ...(state.isPrivate && { isPrivate: false }),
+      ...(hasChanged && { changed: clock.now() }),
+    })
   }
 
-  async function check(account: Did, id: string, { onDisk }: Followed, watch: Watch): Promise<void> {
+  async function check(account: Did, id: string, { onDisk, automatic, isPrivate }: Followed, watch: Watch): Promise<void> {
     try {
       const snapshot = onDisk && !watch.session ? (await loadAccess(deps, account, id))?.share.snapshot : undefined
       const conversation = snapshot && conversationOf(snapshot)
@@ -151,7 +160,9 @@ export function createFollower(
       await exclusive(account, id, () => compare(account, id, watch))
     } catch (error) {
       if (isVivimError(error, 'too-large')) await note(account, id, { ended: 'full', waiting: null })
-      else if (isVivimError(error, 'private-conversation')) await note(account, id, 'delete')
+      // What is written while it is private must not go out by itself when that is lifted.
+      else if (isVivimError(error, 'private-conversation'))
+        await note(account, id, automatic || isPrivate ? { automatic: false, isPrivate: true, waiting: null } : 'delete')
       else if (isVivimError(error, 'not-found')) await note(account, id, { ended: 'gone', waiting: null })
       // After a conflict with the user's own edit, that edit's commit starts the next comparison.
       else if (!isVivimError(error, 'conflict') && !isVivimError(error, 'unavailable') && !tasks.signal.aborted)
@@ -188,13 +199,20 @@ export function createFollower(
     const items: Following[] = []
     for (const { key: id, value } of await records(account).all(followedShares)) {
       const access = await loadAccess(deps, account, id, { forOwner: true })
-      const { node: _node, ...state } = value
+      const { node: _node, isPrivate, ...state } = value
       const ended = state.ended ?? (clock.now() - state.changed >= QUIET_MS ? 'quiet' : null)
-      if (access?.share.snapshot && stateOf(access) !== 'expired')
+      if (!isPrivate && access?.share.snapshot && stateOf(access) !== 'expired')
         items.push({ ...state, id, ended, title: access.share.snapshot.content.title ?? null })
     }
     return items
   }
+
+  context.problems.derive(async (account) => {
+    const stopped = (await records(account).all(followedShares)).flatMap(({ key, value }) => (value.isPrivate ? key : []))
+    return (await records(account).getMany(shares, stopped)).flatMap((share) =>
+      share?.snapshot ? { kind: 'updates-private' as const, subject: titleOf(share) ?? share.id } : [],
+    )
+  })
 
   return {
     list,

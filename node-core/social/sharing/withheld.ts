@@ -1,0 +1,74 @@
+/**
+ * Checks a share that waited for its date or for consent again when it would leave, because the user may have restricted its
+ * conversation meanwhile.
+ */
+import { LRUCache } from 'lru-cache'
+import type { WaitReason } from '../../contract/api/social/shares.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import { prepareFile, redactFields } from '../../library/redaction/index.ts'
+import type { SharingDeps } from './deps.ts'
+import { needsPackage } from './packages.ts'
+import { conversationsIn, type Progress, type Snapshot, type StoredShare } from './store.ts'
+import { STAND_IN } from './updates/compare.ts'
+import { wordsOf } from './words.ts'
+
+/** Every read of a waiting share asks, and the answer changes only with its content or the words. */
+const recentAnswers = new LRUCache<string, boolean>({ max: 500 })
+
+/** Whether the content shows one of the account's hidden words, other than those that the user chose to keep in this share. */
+async function showsHiddenWord(deps: SharingDeps, account: Did, id: string, snapshot: Snapshot): Promise<boolean> {
+  const words = await wordsOf(deps, account)
+  if (words.length === 0) return false
+  const { keep } = snapshot.source
+  const key = scopedId('hidden words', snapshot.digest, JSON.stringify([words, keep]))
+  const known = recentAnswers.get(key)
+  if (known !== undefined) return known
+  const { content, files } = needsPackage(snapshot)
+    ? await deps.openPackage(account, { id, author: account }, snapshot.package)
+    : { content: snapshot.content, files: [] }
+  const { title, comment, warning, quote, units, attachments } = content
+  const texts = [
+    ...[title, comment, warning, quote?.text],
+    ...units.flatMap((unit) => [unit.text, unit.title]),
+    ...attachments.flatMap(({ name, alt }) => [name, alt]),
+    ...files.map((bytes, at) => {
+      const file = prepareFile(Buffer.from(bytes), attachments[at]?.mime ?? '', '')
+      return 'text' in file ? file.text : undefined
+    }),
+  ]
+  // The stand-ins can hold such a word themselves.
+  const fields = texts.flatMap((text) => (text ? { text: text.split(STAND_IN).join('\0'), voice: 'tool' as const } : []))
+  const { redactions } = await redactFields(fields, { words, keep, textsOnly: true })
+  const shows = redactions.some(({ kind, applied }) => kind === 'custom' && applied)
+  recentAnswers.set(key, shows)
+  return shows
+}
+
+/** Whether the share does not leave at the moment when the user confirms it. */
+export const leavesLater = ({ policy, stakeholders }: StoredShare): boolean => policy.starts !== null || stakeholders.length > 0
+
+export const closedSourcesOf = (deps: SharingDeps, account: Did, share: StoredShare): ReturnType<SharingDeps['closedSources']> =>
+  deps.closedSources(account, conversationsIn(share) ?? [])
+
+/** Why a share that is not live must not become so. */
+export async function whyWithheld(
+  deps: SharingDeps,
+  account: Did,
+  share: StoredShare,
+  progress: Progress,
+): Promise<WaitReason | undefined> {
+  const { id, snapshot, draft } = share
+  if (!snapshot || draft || progress.edition !== '' || !leavesLater(share)) return undefined
+  if ((share.policy.expires ?? Infinity) <= deps.context.clock.now()) return undefined
+  const { hasPrivate, hasDeleted } = await closedSourcesOf(deps, account, share)
+  if (hasPrivate) return 'private'
+  if (hasDeleted && !share.keptAfterDeletion) return 'deleted'
+  try {
+    return (await showsHiddenWord(deps, account, id, snapshot)) ? 'hidden-word' : undefined
+  } catch (error) {
+    if (isVivimError(error)) return 'unchecked'
+    throw error
+  }
+}
