@@ -24,6 +24,9 @@ async function saveOnClick(tab: number, url: string | undefined): Promise<Outcom
   return outcome
 }
 
+// After an update, Chromium would keep the earlier script active while a page of the extension is open. Firefox has no such call.
+void Reflect.get(globalThis, 'skipWaiting')?.call(globalThis)
+
 browser.runtime.onMessage.addListener((message, { url, tab }, reply) => {
   const site = siteAt(url)
   if ('tab' in message) {
