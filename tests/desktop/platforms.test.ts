@@ -1,10 +1,12 @@
 /** Behaviour of Electron on macOS, Windows and Wayland, as the stand-in imitates it. The rules come from Electron's source and issues. */
+
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
+import { readStartReport } from '../../main/install/start-report.ts'
 import { countCommands, endCommands } from '../../main/updates/commands.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { standIn, startStandIn } from '../electron/launch.ts'
@@ -117,4 +119,17 @@ it('opens the app when macOS sends a click, a link or files to an agent’s comm
   endCommands(profile)
   await once(mcp.process, 'close')
   expect(mcp.output()).toContain('VIVIM is being updated.')
+})
+
+it.for([
+  ['has opened the library', false, {}],
+  ['finds the library open in another process', true, { notOpen: expect.stringContaining('Another process') }],
+] as const)('tells “npm start” when its node %s', async ([, isTaken, report]) => {
+  await using machine = await newMachine()
+  if (isTaken) await machine.serve()
+  const library = ['--port', '0', '--data', machine.data, '--passphrase-file', machine.passphraseFile]
+  const args = [`--report-to=${machine.folder}`, ...library]
+  const app = await startStandIn({ args, environment: machine.environment, folder: machine.folder })
+  onTestFinished(() => void app.process.kill('SIGKILL'))
+  await expect.poll(() => readStartReport(machine.folder), longPoll).toEqual(report)
 })
