@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { VivimError } from '../../contract/errors.ts'
 import type { Context } from './context.ts'
 import { type Globals, globals, type Options, type Values } from './options.ts'
-import { validateArgument } from './values/validators.ts'
+import { parseArgument } from './values/validators.ts'
 
 /** 0 success, 1 failure, 2 usage error, 3 partial success. */
 export type ExitCode = 0 | 1 | 2 | 3
@@ -29,7 +29,7 @@ export type Command = Omit<Required<Definition<Options>>, 'run' | 'more'> & {
   run(given: RawArguments, context: Context): Promise<ExitCode>
 }
 
-/** Raw option values and positional arguments from the parser. */
+/** The given options' values, and the positional arguments. */
 export interface RawArguments {
   readonly values: Readonly<Record<string, unknown>>
   readonly words: readonly string[]
@@ -112,7 +112,7 @@ function topicOf(words: readonly string[], commands: readonly Command[]): readon
   return topic.length > 0 ? topic : throwUnknownCommand(words[0] ?? '', commands)
 }
 
-/** Parses the arguments and validates every option value. Error: `bad-request`. */
+/** Parses the arguments and every option's value. Error: `bad-request`. */
 function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
   let parsed: ReturnType<typeof parseArgs>
   try {
@@ -120,14 +120,16 @@ function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
   } catch (cause) {
     throw new VivimError('bad-request', usageMessage(cause, options, of), { cause })
   }
+  const values: Record<string, unknown> = { ...parsed.values }
   for (const [name, option] of Object.entries(options)) {
     if (option.type !== 'string') continue
     const texts = [parsed.values[name] ?? []].flat()
     if (texts.length > (option.most ?? texts.length))
       throw new VivimError('bad-request', `--${name} may be given ${option.most} times, not ${texts.length}.`)
-    for (const text of texts) if (typeof text === 'string') validateArgument(`--${name}`, option.takes, text)
+    const read = texts.map((text) => parseArgument(`--${name}`, option.takes, String(text)))
+    values[name] = option.multiple ? read : read[0]
   }
-  return parsed
+  return { values, positionals: parsed.positionals }
 }
 
 /** Converts a `parseArgs` error to a usage message. */

@@ -1,6 +1,4 @@
-/** Filter options shared by `list`, `search` and `export`. */
-import { VivimError } from '../../contract/errors.ts'
-import { dateOf, edgeOf } from '../../text/dates.ts'
+import { edgeOf } from '../../text/dates.ts'
 import type { Options, Values } from './options.ts'
 import { validators } from './values/validators.ts'
 
@@ -32,25 +30,15 @@ export const filterOptions = {
   'to': { type: 'string', value: 'DATE', takes: validators.date, summary: 'on or before this day, month or year' },
 } as const satisfies Options
 
-/** Converts filter options to API input, which the method validates further. Error: `bad-request`. */
+/** Converts filter options to API input, which the method validates further. */
 export function filtersOf({ source, model, project, tag, from, to }: Values<typeof filterOptions>) {
   return {
     ...nonEmptyLists({ source, model, project, tag }),
-    ...(from === undefined ? {} : { from: edge(from, 'start') }),
-    ...(to === undefined ? {} : { to: edge(to, 'end') }),
+    ...(from === undefined ? {} : { from: edgeOf(from, 'start') }),
+    ...(to === undefined ? {} : { to: edgeOf(to, 'end') }),
   }
 }
 
 /** Drops the empty lists. */
 export const nonEmptyLists = <T extends Record<string, readonly string[]>>(lists: T): Partial<T> =>
   Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>
-
-/** Returns the start or end of an already validated date. */
-function edge(text: string, which: 'start' | 'end'): number {
-  const date = dateOf(text)
-  if (!date) throw new VivimError('bad-request', `“${text}” is not a date.`)
-  return edgeOf(date, which)
-}
-
-/** Converts an already validated numeric option, defaulting to `usual`. */
-export const amountOf = (text: string | undefined, usual: number): number => (text === undefined ? usual : Number(text))

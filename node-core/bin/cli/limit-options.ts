@@ -1,13 +1,14 @@
 /** The options that limit what an assistant may read. */
+
 import { parseArgs } from 'node:util'
 import { type AssistantReads, assistantReads } from '../../contract/api/fields.ts'
-import { validators } from './values/validators.ts'
+import { fromSchema, validators } from './values/validators.ts'
 
 export const readsOption = {
   reads: {
     type: 'string',
     value: 'sessions|all',
-    takes: { what: '“sessions” or “all”', accepts: (text: string) => assistantReads.safeParse(text).success },
+    takes: fromSchema('“sessions” or “all”', assistantReads),
     summary: 'lets the assistant read only coding sessions, or all that is not private (default)',
   },
 } as const

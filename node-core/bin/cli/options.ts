@@ -15,7 +15,7 @@ export interface ValueOption extends Common {
   readonly type: 'string'
   /** Placeholder shown in the help, such as FILE or DATE. */
   readonly value: string
-  /** Validates the value before the command runs. */
+  /** Reads the value before the command runs. */
   readonly takes: Validator
   /** Maximum number of occurrences of a repeatable option. */
   readonly most?: number
@@ -23,11 +23,11 @@ export interface ValueOption extends Common {
 export type Option = Switch | ValueOption
 export type Options = Readonly<Record<string, Option>>
 
-type Value<O extends Option> = O['type'] extends 'boolean'
-  ? boolean
-  : O extends { multiple: true }
-    ? readonly string[]
-    : string | undefined
+type Value<O extends Option> = O extends { takes: Validator<infer T> }
+  ? O extends { multiple: true }
+    ? readonly T[]
+    : T | undefined
+  : boolean
 /** Parsed option values. An omitted option is false, an empty list or undefined. */
 export type Values<O extends Options> = { readonly [Name in keyof O]: Value<O[Name]> }
 

@@ -1,26 +1,16 @@
 /** Options and output that the social commands share. */
 
-import { cursor } from '../../contract/api/fields.ts'
 import type { DeliveryState } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { NodeClient } from '../client/client.ts'
 import type { Context } from './context.ts'
-import { amountOf } from './filters.ts'
 import { escapeControls, oneLine } from './format.ts'
 import type { Values } from './options.ts'
 import { collectPages } from './pagination.ts'
-import { type Validator, validators } from './values/validators.ts'
+import { validators } from './values/validators.ts'
 
-export const textUpTo = (length: number): Validator => ({
-  what: `text of up to ${length} characters`,
-  accepts: (text) => text.length <= length,
-})
-export const oneOf = (values: readonly string[]): Validator => ({
-  what: `one of: ${values.join(', ')}`,
-  accepts: (text) => values.includes(text),
-})
 export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
 export const namesOf = (people: readonly Pick<Person, 'name'>[]): string => oneLine(people.map(({ name }) => name).join(', '))
 
@@ -51,7 +41,7 @@ export const pageOptions = {
 export const readPages = <T>(
   values: Values<typeof pageOptions>,
   ask: (page: { limit: number; cursor: Cursor | undefined }) => Promise<{ items: T[]; next: Cursor | null }>,
-) => collectPages(amountOf(values.limit, 20), ask, cursor.optional().parse(values.cursor))
+) => collectPages(values.limit ?? 20, ask, values.cursor)
 
 export const pageLines =
   <T>(empty: string, linesOf: (item: T) => string | string[]) =>

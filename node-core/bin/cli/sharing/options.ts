@@ -1,11 +1,12 @@
 /** The content and policy options of `vivim share`. */
+
 import { MAX_HIGHLIGHT_INPUT, type PolicyInput, type ShareSource, shareSource } from '../../../contract/api/social/shares.ts'
 import { actions, consentRule } from '../../../contract/social/policy.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Values } from '../options.ts'
-import { findCircle, oneOf, textUpTo } from '../social.ts'
-import { duration, durationOf } from '../values/durations.ts'
-import { validators } from '../values/validators.ts'
+import { findCircle } from '../social.ts'
+import { duration } from '../values/durations.ts'
+import { oneOf, textUpTo, validators } from '../values/validators.ts'
 import { earlierPostsOption } from './earlier-posts.ts'
 
 const people = { type: 'string', multiple: true, value: 'WHO', takes: textUpTo(8192) } as const
@@ -102,13 +103,13 @@ export function sourceOf(values: ShareValues): ShareSource {
   return {
     comment,
     highlight,
-    cardUnit: shareSource.shape.cardUnit.parse(values.card),
-    versions: shareSource.shape.versions.parse(ifAny(values['with-version'])),
+    cardUnit: values.card,
+    versions: ifAny(values['with-version']),
     summary: values.summary || undefined,
     title,
     warning,
     quote,
-    include: shareSource.shape.include.parse(ifAny(values.include)),
+    include: ifAny(values.include),
     toolOutput: values['no-tool-output'] ? false : undefined,
     attachments: values['no-attachments'] ? false : undefined,
     redact: ifAny(values.redact),
@@ -123,7 +124,7 @@ export function sourceOf(values: ShareValues): ShareSource {
 
 /** Any audience option replaces the whole audience. */
 export async function policyOf(node: NodeClient, values: ShareValues, signal: AbortSignal): Promise<PolicyInput> {
-  const after = (text: string | undefined): number | undefined => (text === undefined ? undefined : Date.now() + durationOf(text))
+  const after = (wait: number | undefined): number | undefined => (wait === undefined ? undefined : Date.now() + wait)
   const circles = await Promise.all(values.circle.map((name) => findCircle(node, name, signal)))
   return {
     ...(namesAudience(values) && { public: values.public, link: hasLink(values), circles, people: [...values.to] }),
@@ -131,7 +132,7 @@ export async function policyOf(node: NodeClient, values: ShareValues, signal: Ab
     except: ifAny(values.except),
     starts: after(values.starts),
     expires: after(values.expires),
-    maxViews: Number(values['max-views']) || undefined,
+    maxViews: values['max-views'],
     permissions: Object.fromEntries([...values.allow, ...values.deny].map((action) => [action, !values.deny.includes(action)])),
   }
 }

@@ -11,6 +11,7 @@ const long = 'x'.repeat(201)
 /** Valid and invalid values for each option. A new kind of value must be listed here. */
 const examples: Record<keyof typeof validators, { good: string[]; bad: string[] }> = {
   code: { good: ['ABCD-EFGH', 'abcdefgh', 'ab cd ef g2'], bad: ['', 'ABCD', 'ABCD-EFG9', 'ABCD-EFGHI'] },
+  onOff: { good: ['on', 'off'], bad: ['', 'yes'] },
   revokedChanges: { good: ['bring', 'leave'], bad: ['', 'yes'] },
   fingerprint: {
     good: [Array(32).fill('0A').join(':'), Array(32).fill('ff').join(':')],
@@ -85,6 +86,11 @@ describe('command-line option validation', () => {
       }
     },
   )
+
+  it('gives a command the options’ values instead of their texts', () => {
+    const parsed = parseLine(['share', id, '--max-views=3', '--expires=2h', '--allow=quote'], commands)
+    expect(parsed).toMatchObject({ given: { values: { 'max-views': 3, 'expires': 7_200_000, 'allow': ['quote'] } } })
+  })
 
   it('rejects a value given to a boolean flag', () => {
     expect(fault(['list', '--json=yes'])).toBe('--json takes no value.')

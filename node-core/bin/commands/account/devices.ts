@@ -167,7 +167,7 @@ const changes = command({
       if (keep || discard) {
         if (!yes && !(await agrees({ terminal, signal }, keep ? 'Keep them?' : 'Discard them?')))
           throw new VivimError('cancelled', 'They still wait.')
-        terminal.say(await keepFirst(node, item, discard ? 0 : Number(upTo ?? item.changes.length), signal))
+        terminal.say(await keepFirst(node, item, discard ? 0 : (upTo ?? item.changes.length), signal))
       } else if (terminal.interactive && !terminal.json) await askWhichToKeep({ terminal, signal }, node, item)
       else if (!terminal.json) terminal.say('To decide, add --keep or --discard, and --yes.')
     }

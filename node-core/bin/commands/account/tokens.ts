@@ -6,13 +6,16 @@ import { type Command, command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import { limitOptions, readsOf } from '../../cli/limit-options.ts'
 import { findCircle } from '../../cli/social.ts'
-import { duration, durationOf } from '../../cli/values/durations.ts'
+import { duration } from '../../cli/values/durations.ts'
 import type { Validator } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
-const scope: Validator = {
+const scope: Validator<string[]> = {
   what: 'read, write, share, messages, add or upload',
-  accepts: (text) => text.split(',').every((one) => allTokenScopes.some((known) => known === one)),
+  parse(text) {
+    const names = text.split(',')
+    return names.every((one) => allTokenScopes.some((known) => known === one)) ? names : undefined
+  },
 }
 
 export const showSecretsOption = {
@@ -54,11 +57,11 @@ const create = command({
     ['token create server --scope upload', 'can only send conversations, as “vivim import --to” does'],
   ],
   async run({ values, words: [name = ''], context: { terminal, signal, connect } }) {
-    const asked = values.scope.flatMap((text) => text.split(','))
+    const asked = values.scope.flat()
     const scopes = allTokenScopes.filter(
       (one) => asked.includes(one) || (one === 'read' && !asked.includes('add') && !asked.includes('upload')),
     )
-    const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
+    const expires = values.expires === undefined ? null : Date.now() + values.expires
     await using node = await connect()
     const created = await node.call(
       'tokens.create',

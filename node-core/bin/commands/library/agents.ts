@@ -7,8 +7,7 @@ import { entityPattern } from '../../../contract/ids.ts'
 import { continuationBudgets } from '../../../contract/library/continuation.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { number } from '../../cli/format.ts'
-import { oneOf } from '../../cli/social.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { oneOf, validators } from '../../cli/values/validators.ts'
 import { workingFolder } from '../../cli/working-folder.ts'
 import { showSecretsOption } from '../account/tokens.ts'
 import { recallCommand } from './recall.ts'
@@ -50,7 +49,7 @@ const continueCommand = command({
       : await node.call('continuations.find-session', { session: given }, signal)
     const program = continuingPrograms.find((one) => one === (values.in ?? source))
     if (!program && !values.in) throw unchosen
-    const budget = Number(values.budget ?? continuationBudgets[program ? 'session' : 'prompt'])
+    const budget = values.budget ?? continuationBudgets[program ? 'session' : 'prompt']
     const history = await node.call(
       'continuations.prepare',
       { id, budget, showSecrets: values['show-secrets'] || undefined },

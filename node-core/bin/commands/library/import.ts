@@ -1,4 +1,5 @@
 /** `vivim import`: imports files or a folder as one export, or a share link. `-` reads standard input. */
+
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
@@ -11,7 +12,7 @@ import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/imports/input.ts'
 import { offerPrivate, sayWhatIsClosed } from '../../cli/imports/offer-private.ts'
 import { trackImport } from '../../cli/imports/progress.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { textThat, validators } from '../../cli/values/validators.ts'
 
 export const importCommand = command({
   name: 'import',
@@ -36,7 +37,7 @@ export const importCommand = command({
     'to': {
       type: 'string',
       value: 'URL',
-      takes: { what: 'an address, like https://vivim.example.org', accepts: (text: string) => URL.canParse(text) },
+      takes: textThat('an address, like https://vivim.example.org', (text) => URL.canParse(text)),
       summary: 'sends it to the node at this address; needs no store or passphrase here',
     },
     'token-file': {

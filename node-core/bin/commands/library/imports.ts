@@ -1,7 +1,6 @@
 /** `vivim imports`: past and running imports. */
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { amountOf } from '../../cli/filters.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { showReport, trackImport } from '../../cli/imports/progress.ts'
 import { collectPages } from '../../cli/pagination.ts'
@@ -16,7 +15,7 @@ const list = command({
   async run({ values, context }) {
     const { terminal, signal } = context
     await using node = await context.connect()
-    const page = await collectPages(amountOf(values.limit, 50), ({ limit, cursor }) =>
+    const page = await collectPages(values.limit ?? 50, ({ limit, cursor }) =>
       node.call('imports.list', { limit, cursor }, signal),
     )
     if (terminal.json) terminal.printJson(page)

@@ -2,7 +2,7 @@
 import { conversations } from '../../../contract/api/library/conversations.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
-import { amountOf, filterOptions, filtersOf } from '../../cli/filters.ts'
+import { filterOptions, filtersOf } from '../../cli/filters.ts'
 import { day, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { validators } from '../../cli/values/validators.ts'
@@ -41,7 +41,7 @@ export const listCommand = command({
       ...(values.cursor === undefined ? {} : { cursor: values.cursor }),
       order: values.created ? 'created' : 'updated',
     })
-    const most = amountOf(values.limit, 50)
+    const most = values.limit ?? 50
     await using node = await context.read()
     const page = await collectPages(
       most,

@@ -3,7 +3,7 @@
 import { agentClients } from '../../../contract/api/library/agents.ts'
 import { command } from '../../cli/arguments.ts'
 import { readsOf } from '../../cli/limit-options.ts'
-import { oneOf } from '../../cli/social.ts'
+import { oneOf } from '../../cli/values/validators.ts'
 import { accessOptions } from '../account/tokens.ts'
 
 export const mcpCommand = command({

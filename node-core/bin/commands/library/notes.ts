@@ -1,12 +1,11 @@
 /** `vivim tag`, `untag` and `note`: annotate a conversation, message or unit. */
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
-import { amountOf } from '../../cli/filters.ts'
 import { escapeControls, formatDateTime } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { pipedText } from '../../cli/piped.ts'
 import { parseNote, parseTarget } from '../../cli/values/ids.ts'
-import { validateArgument, validators } from '../../cli/values/validators.ts'
+import { parseArgument, validators } from '../../cli/values/validators.ts'
 
 /** In UTF-16 code units. */
 const longestNote = 100_000
@@ -21,7 +20,7 @@ const tag = command({
   examples: [['tag ID recipes bread', 'two tags; “vivim list --tag bread” finds it']],
   async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
     const target = parseTarget(id)
-    for (const one of tags) validateArgument('“vivim tag”', validators.tag, one)
+    for (const one of tags) parseArgument('“vivim tag”', validators.tag, one)
     await using node = await connect()
     const added = []
     for (const one of tags) added.push(await node.call('tags.add', { target, tag: one }, signal))
@@ -39,7 +38,7 @@ const untag = command({
   examples: [['untag ID bread', 'succeeds even if the tag is absent']],
   async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
     const target = parseTarget(id)
-    for (const one of tags) validateArgument('“vivim untag”', validators.tag, one)
+    for (const one of tags) parseArgument('“vivim untag”', validators.tag, one)
     await using node = await connect()
     for (const one of tags) await node.call('tags.remove', { target, tag: one }, signal)
     if (terminal.json) terminal.printJson({})
@@ -81,7 +80,7 @@ const list = command({
   ],
   async run({ values, words: [id], context: { terminal, signal, connect } }) {
     const target = id === undefined ? undefined : parseTarget(id)
-    const most = amountOf(values.limit, 50)
+    const most = values.limit ?? 50
     await using node = await connect()
     const page = await collectPages(most, ({ limit, cursor }) => node.call('notes.list', { target, limit, cursor }, signal))
     if (terminal.json) terminal.printJson(page)

@@ -1,4 +1,5 @@
 /** `vivim recall`: prints the brief, by hand or as an agent's hook. */
+
 import { text as readText } from 'node:stream/consumers'
 import { type AgentClient, agentClients } from '../../../contract/api/library/agents.ts'
 import { attempt } from '../../../contract/attempt.ts'
@@ -6,6 +7,7 @@ import { valueAt } from '../../../contract/capture.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { limitOptions, limitsIn, readsOf } from '../../cli/limit-options.ts'
+import { oneOf } from '../../cli/values/validators.ts'
 import { workingFolder } from '../../cli/working-folder.ts'
 import type { InputOf } from '../../client/client.ts'
 import { storeState } from '../../secrets/lost-store.ts'
@@ -51,7 +53,7 @@ export const recallCommand = command({
     hook: {
       type: 'string',
       value: 'PROGRAM',
-      takes: { what: `one of ${agentClients.join(', ')}`, accepts: (text: string) => agentClients.some((one) => one === text) },
+      takes: oneOf(agentClients),
       summary: 'runs as that program’s hook, with the limits of its MCP entry',
     },
   },
@@ -59,7 +61,7 @@ export const recallCommand = command({
   more: `As a hook it never asks and always exits with 0. If it has nothing within ${BRIEF_DEADLINE_MS / 1000} seconds, it only names the tools.`,
   async run({ values, context }) {
     const { terminal } = context
-    const client = agentClients.find((one) => one === values.hook)
+    const client = values.hook
     if (client) {
       await runHook(context, client)
       return 0

@@ -6,24 +6,24 @@ import { parseInput } from '../../../dispatch/dispatch.ts'
 import { MAX_PASTED } from '../../../text/long-query.ts'
 import { command } from '../../cli/arguments.ts'
 import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
-import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
+import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { findCircle } from '../../cli/social.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { type Validator, validateArgument, validators } from '../../cli/values/validators.ts'
+import { parseArgument, type Validator, validators } from '../../cli/values/validators.ts'
 import type { OutputOf } from '../../client/client.ts'
 
 type Hit = OutputOf<'search.find'>['items'][number]
 
-const question: Validator = {
+const question: Validator<string> = {
   what: 'a query of 1 to 100,000 characters',
-  accepts: (text) => text.trim() !== '' && text.length <= MAX_PASTED,
+  parse: (text) => (text.trim() !== '' && text.length <= MAX_PASTED ? text : undefined),
 }
 
-const scope: Validator = {
+const scope: Validator<(typeof searchScopes)[number]> = {
   what: `one of ${searchScopes.join(', ')}`,
-  accepts: (text) => searchScopes.some((one) => one === text),
+  parse: (text) => searchScopes.find((one) => one === text),
 }
 
 export const searchCommand = command({
@@ -68,7 +68,7 @@ export const searchCommand = command({
   more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
   async run({ values, words, context }) {
     const { terminal, signal } = context
-    validateArgument('“vivim search”', question, words.join(' '))
+    parseArgument('“vivim search”', question, words.join(' '))
     const {
       q,
       prefix: _,
@@ -83,7 +83,7 @@ export const searchCommand = command({
       ...(values.cursor === undefined ? {} : { cursor: values.cursor }),
       order: values.newest ? 'newest' : 'rank',
     })
-    const most = amountOf(values.limit, 20)
+    const most = values.limit ?? 20
     await using node = await context.read()
     const circle = values.circle === undefined ? undefined : [await findCircle(node, values.circle, signal)]
     const loose = !values['all-words']

@@ -138,8 +138,8 @@ const set = command({
     const { every, keep } = await node.call('backups.schedule', {}, context.signal)
     const plan = {
       folder: resolve(folder),
-      every: values.every === undefined ? every : Number(values.every),
-      keep: values.keep === undefined ? keep : Number(values.keep),
+      every: values.every ?? every,
+      keep: values.keep ?? keep,
     }
     printSchedule(context, await node.call('backups.set-schedule', plan, context.signal))
     return 0

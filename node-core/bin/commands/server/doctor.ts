@@ -15,7 +15,7 @@ import { damageLines, knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
 import { phraseOption } from '../../cli/phrases.ts'
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
-import { validateArgument, validators } from '../../cli/values/validators.ts'
+import { parseArgument, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { liveHolder, stopBackground } from '../../client/stop.ts'
 import { groupWarnings } from '../social/reconcile.ts'
@@ -54,7 +54,7 @@ export const doctorCommand = command({
   ],
   more: 'If the store does not open, reports the damaged file and how to fix it. Exit code 1: something is wrong. Exit code 3: some accounts were left out.',
   async run({ values, words, context }) {
-    for (const name of words) validateArgument('--rebuild', validators.name, name)
+    for (const name of words) parseArgument('--rebuild', validators.name, name)
     if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
     const { from, 'phrase-file': phraseFile, 'accept-loss': accepts } = values
     if ((from ?? phraseFile) !== undefined && !values.repair)

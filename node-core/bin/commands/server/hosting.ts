@@ -1,13 +1,14 @@
 /** `vivim hosting`: the operator's commands for invite codes and hosted accounts. */
 import { did as didType } from '../../../contract/api/fields.ts'
 import type { HostedAccount } from '../../../contract/api/hosting.ts'
+import { attempt } from '../../../contract/attempt.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Command, command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, day, formatDateTime, oneLine } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { duration, durationOf } from '../../cli/values/durations.ts'
+import { duration } from '../../cli/values/durations.ts'
 import { sizeOf } from '../../cli/values/sizes.ts'
 import { validators } from '../../cli/values/validators.ts'
 
@@ -39,7 +40,7 @@ const invite = command({
     quota: {
       type: 'string',
       value: 'SIZE',
-      takes: { what: 'a size, like 500MB, or “none”', accepts: (text: string) => /^(none|[\d.]+ ?[kmgt]?b?)$/i.test(text) },
+      takes: { what: 'a size, like 500MB, or “none”', parse: (text: string) => attempt(() => quotaOf(text)) },
       summary: 'storage for each account (default: 1GB), or none',
     },
     uses: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many accounts it creates (default: 1)' },
@@ -49,9 +50,9 @@ const invite = command({
   async run({ values: { note, quota, uses, expires }, context: { terminal, signal, connect } }) {
     const input = {
       note,
-      quota: quota === undefined ? undefined : quotaOf(quota),
-      uses: uses === undefined ? undefined : Number(uses),
-      expires: expires === undefined ? undefined : Date.now() + durationOf(expires),
+      quota,
+      uses,
+      expires: expires === undefined ? undefined : Date.now() + expires,
     }
     await using node = await connect()
     const created = await node.call('hosting.create-invite', input, signal)
@@ -104,7 +105,7 @@ const accounts = command({
   examples: [['hosting accounts', 'oldest first']],
   async run({ values, context: { terminal, signal, connect } }) {
     await using node = await connect()
-    const page = await collectPages(Number(values.limit ?? Infinity), (input) => node.call('hosting.accounts', input, signal))
+    const page = await collectPages(values.limit ?? Infinity, (input) => node.call('hosting.accounts', input, signal))
     if (terminal.json) terminal.printJson(page)
     else for (const account of page.items) terminal.print(accountLine(account))
     return 0

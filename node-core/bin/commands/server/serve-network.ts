@@ -1,15 +1,17 @@
 /** The peer-to-peer options of `vivim serve`, and the relay without an account. */
+
 import { once } from 'node:events'
 import { type Config, type Settings, settingExpectations, settings } from '../../../config/config.ts'
 import type { Context, SettingOverrides } from '../../cli/context.ts'
 import type { Options, Values } from '../../cli/options.ts'
+import { textThat } from '../../cli/values/validators.ts'
 
 export const option = (key: keyof Settings, value: string, summary: string, parse = (text: string): unknown => text) =>
   ({
     type: 'string',
     value,
     summary,
-    takes: { what: settingExpectations[key], accepts: (text: string) => settings.shape[key].safeParse(parse(text)).success },
+    takes: textThat(settingExpectations[key], (text) => settings.shape[key].safeParse(parse(text)).success),
   }) as const
 const repeatable = (key: keyof Settings, value: string, summary: string) =>
   ({ ...option(key, value, summary, (text) => [text]), multiple: true }) as const

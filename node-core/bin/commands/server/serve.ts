@@ -1,6 +1,6 @@
 /** `vivim serve`: runs the node until it is told to stop. */
+
 import { once } from 'node:events'
-import { backgrounds } from '../../../adapters/storage-sqlite/holder.ts'
 import { commandOptions } from '../../../app/command-options.ts'
 import { settingExpectations } from '../../../config/config.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
@@ -11,7 +11,7 @@ import { openInBrowser } from '../../cli/browser.ts'
 import type { Context } from '../../cli/context.ts'
 import { pluralize } from '../../cli/format.ts'
 import { type End, type Running, runNode } from '../../cli/run-node.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { oneOf, textThat, validators } from '../../cli/values/validators.ts'
 import { readAddress } from '../../client/address.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { foregroundNode } from '../../client/connect.ts'
@@ -68,7 +68,7 @@ export const serveCommand = command({
     'background': {
       type: 'string',
       value: 'STARTER',
-      takes: { what: '“agents” or “user”', accepts: (text: string) => text === 'agents' || text === 'user' },
+      takes: oneOf(['agents', 'user']),
       summary: 'internal: how agents and “vivim start” run the node',
     },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
@@ -81,13 +81,13 @@ export const serveCommand = command({
     'join': {
       type: 'string',
       value: 'LINK',
-      takes: { what: 'a link that starts with vivim://pair/', accepts: isComputerLink },
+      takes: textThat('a link that starts with vivim://pair/', isComputerLink),
       summary: 'first joins the account of the computer that made this link',
     },
     'home-server': {
       type: 'string',
       value: 'ADDRESS',
-      takes: { what: settingExpectations.homeServer, accepts: (text: string) => parseServerAddress(text) !== undefined },
+      takes: textThat(settingExpectations.homeServer, (text) => parseServerAddress(text) !== undefined),
       summary: 'runs as your home server, at this address in your network',
     },
     'generate-passphrase': {
@@ -121,7 +121,7 @@ export const serveCommand = command({
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
     }
-    const background = values.service ? 'service' : backgrounds.find((one) => one === values.background)
+    const background = values.service ? 'service' : values.background
     const phraseFile = values['phrase-file']
     if (phraseFile !== undefined || values.join !== undefined) {
       const { databaseUrl, roles } = context.config(overrides)

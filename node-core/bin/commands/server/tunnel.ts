@@ -1,4 +1,5 @@
 /** `vivim tunnel`: a public address for a node behind NAT. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import type { TunnelStatus } from '../../../contract/api/tunnel.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -7,7 +8,7 @@ import { levelOf, traitsOf, tunnelChoice, tunnelFault, tunnelProviders } from '.
 import { command } from '../../cli/arguments.ts'
 import { oneLine } from '../../cli/format.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { validateArgument } from '../../cli/values/validators.ts'
+import { fromSchema, parseArgument } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const WAIT_MS = 180_000
@@ -31,12 +32,7 @@ const LEVELS = {
 }
 const TEMPORARY = 'This address changes whenever the tunnel restarts. Paired phones, links and Fediverse followers are then lost.'
 
-const accepting = (what: string, schema: { safeParse(value: unknown): { success: boolean } }) => ({
-  what,
-  accepts: (text: string) => schema.safeParse(text).success,
-})
-
-const anyLevel = accepting('devices, links or profile', tunnelChoice.shape.level)
+const anyLevel = fromSchema('devices, links or profile', tunnelChoice.shape.level)
 
 function show(terminal: Terminal, status: TunnelStatus): void {
   if (terminal.json) terminal.printJson(status)
@@ -91,25 +87,28 @@ const up = command({
     'relay': {
       type: 'string',
       value: 'MULTIADDR',
-      takes: accepting('a relay’s address, like /dns/relay.example.org/tcp/4748/p2p/12D3KooW…', peerAddress),
+      takes: fromSchema('a relay’s address, like /dns/relay.example.org/tcp/4748/p2p/12D3KooW…', peerAddress),
       summary: 'relay: adds this relay, and turns on internet mode',
     },
     'url': {
       type: 'string',
       value: 'URL',
-      takes: accepting('an address like https://vivim.example.org', tunnelChoice.shape.url),
+      takes: fromSchema('an address like https://vivim.example.org', tunnelChoice.shape.url),
       summary: 'ssh, named cloudflared tunnels: the public address',
     },
     'remote-port': {
       type: 'string',
       value: 'N',
-      takes: { what: 'a port from 1 to 65535', accepts: (text: string) => /^[1-9]\d*$/.test(text) && Number(text) <= 65_535 },
+      takes: {
+        what: 'a port from 1 to 65535',
+        parse: (text: string) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined),
+      },
       summary: 'ssh: the port on the server (default: 8080, or the URL’s with --tls node)',
     },
     'tls': {
       type: 'string',
       value: 'WHERE',
-      takes: accepting('server or node', tunnelChoice.shape.tls),
+      takes: fromSchema('server or node', tunnelChoice.shape.tls),
       summary: 'ssh: where TLS ends, server (default) or node',
     },
     'tailnet': { type: 'boolean', summary: 'tailscale: only the devices in your Tailscale network reach it' },
@@ -131,15 +130,15 @@ const up = command({
   ],
   more: `Providers: ${tunnelProviders.join(', ')}. Without --level, a lasting public address publishes your profile. With relay or --tls node, you accept the certificate authority’s terms (by default Let’s Encrypt’s).`,
   async run({ values, words: [provider = '', target], context: { terminal, signal, connect } }) {
-    validateArgument('PROVIDER', accepting(`one of ${tunnelProviders.join(', ')}`, tunnelChoice.shape.provider), provider)
+    parseArgument('PROVIDER', fromSchema(`one of ${tunnelProviders.join(', ')}`, tunnelChoice.shape.provider), provider)
     if (target !== undefined)
-      validateArgument('TARGET', accepting('a server like me@example.org, or a tunnel’s name', tunnelChoice.shape.target), target)
+      parseArgument('TARGET', fromSchema('a server like me@example.org, or a tunnel’s name', tunnelChoice.shape.target), target)
     const choice = tunnelChoice.parse({
       provider,
       target,
       url: values.url,
       tls: values.tls,
-      remotePort: values['remote-port'] && Number(values['remote-port']),
+      remotePort: values['remote-port'],
       tailnet: values.tailnet || undefined,
       level: values.level,
       federate: values['no-federate'] ? false : values.federate || undefined,
@@ -175,7 +174,7 @@ const setLevel = command({
   most: 1,
   examples: [['tunnel level links', 'links and friends, without a public profile']],
   async run({ words: [level = ''], context: { terminal, signal, connect } }) {
-    validateArgument('LEVEL', anyLevel, level)
+    parseArgument('LEVEL', anyLevel, level)
     await using node = await connect()
     const { state, choice } = await node.call('tunnel.status', {}, signal)
     if (state === 'off') throw new VivimError('conflict', 'The tunnel is off. “vivim tunnel up” turns it on.')

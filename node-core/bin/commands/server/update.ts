@@ -1,7 +1,8 @@
 /** `vivim update`, and the command with which the new release installs itself. */
+
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
-import { oneOf } from '../../cli/social.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const updateCommand = command({
   name: 'update',
@@ -10,7 +11,7 @@ const updateCommand = command({
   most: 1,
   options: {
     check: { type: 'boolean', summary: 'only says whether there is one' },
-    daily: { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'only sets whether VIVIM checks every day' },
+    daily: { type: 'string', value: 'on|off', takes: validators.onOff, summary: 'only sets whether VIVIM checks every day' },
   },
   examples: [
     ['update', 'downloads it, and checks its signature'],
@@ -21,8 +22,8 @@ const updateCommand = command({
     if (daily === undefined) await update(context, file, check)
     else {
       if (check || file) throw new VivimError('bad-request', 'Give --daily alone.')
-      await setDailyCheck(context.config(), daily === 'on')
-      context.terminal.report({ daily: daily === 'on' }, `The daily check for releases is ${daily}.`)
+      await setDailyCheck(context.config(), daily)
+      context.terminal.report({ daily }, `The daily check for releases is ${daily ? 'on' : 'off'}.`)
     }
     return 0
   },

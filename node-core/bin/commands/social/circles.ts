@@ -9,8 +9,8 @@ import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import type { Values } from '../../cli/options.ts'
 import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
-import { findCircle, nameOf, oneOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { findCircle, nameOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { oneOf, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { anonymousPostCommands } from './anonymous-posts.ts'
 
@@ -76,15 +76,15 @@ const settingOptions = {
     takes: oneOf(circleVisibility.options),
     summary: 'secret (default), private or visible',
   },
-  'history': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether new members get earlier shares' },
-  'anonymous': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether members may post anonymously' },
+  'history': { type: 'string', value: 'on|off', takes: validators.onOff, summary: 'whether new members get earlier shares' },
+  'anonymous': { type: 'string', value: 'on|off', takes: validators.onOff, summary: 'whether members may post anonymously' },
   'rotate-days': { type: 'string', value: 'N', takes: validators.amount, summary: 'replaces the key at this age' },
 } as const
 const settingsOf = ({ visibility, history, anonymous, 'rotate-days': days }: Values<typeof settingOptions>) => ({
-  visibility: circleVisibility.optional().parse(visibility),
-  history: history === undefined ? undefined : history === 'on',
-  anonymous: anonymous === undefined ? undefined : anonymous === 'on',
-  rotateDays: days === undefined ? undefined : Number(days),
+  visibility,
+  history,
+  anonymous,
+  rotateDays: days,
 })
 
 const simple = (verb: string, method: 'get' | 'accept' | 'leave' | 'rotate' | 'delete', summary: string): Command =>
@@ -159,7 +159,7 @@ export const circleCommands: readonly Command[] = [
     run: ({ words: [name = '', who = ''], values: { role = 'member', 'earlier-posts': withEarlier }, context }) =>
       withCircle(context, name, async (node, circle, signal) => {
         const earlierPosts = await chooseEarlierPosts(context, node, circle, withEarlier)
-        return node.call('circles.invite', { circle, who, role: assignableRole.parse(role), earlierPosts }, signal)
+        return node.call('circles.invite', { circle, who, role, earlierPosts }, signal)
       }),
   }),
   simple('accept', 'accept', 'accepts an invitation'),

@@ -15,7 +15,7 @@ export const reachTexts: Record<NetworkStatus['reach'], string> = {
 }
 const aRelay = {
   what: 'a host name, like chat.example.org',
-  accepts: (text: string) => mailRelay.safeParse(text.toLowerCase()).success,
+  parse: (text: string) => mailRelay.safeParse(text.toLowerCase()).data,
 }
 const RELAYS_SEE =
   'A mail relay sees your IP address, which mailboxes write to each other, when, and how much. It gets no name and no content.'

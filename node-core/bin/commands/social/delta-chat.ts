@@ -1,4 +1,5 @@
 /** `vivim delta-chat`: friends and the user's own phones on Delta Chat. */
+
 import { did } from '../../../contract/api/fields.ts'
 import { type DeltaChatStatus, phoneNotices } from '../../../contract/api/social/delta-chat.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -6,7 +7,8 @@ import type { Did } from '../../../contract/ids.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
 import { phoneWarnings } from '../../cli/sharing/invite.ts'
-import { nameOf, oneOf, printResult, textUpTo } from '../../cli/social.ts'
+import { nameOf, printResult } from '../../cli/social.ts'
+import { oneOf, textUpTo } from '../../cli/values/validators.ts'
 
 function idIn(word = ''): Did {
   const id = did.safeParse(word).data

@@ -1,12 +1,13 @@
 /** `vivim feed`, `reply`, `like`, `reshare`, `save` and `notifications`. */
+
 import type { FeedItem, Reply } from '../../../contract/api/social/feed.ts'
 import type { Notification } from '../../../contract/api/social/notifications.ts'
 import { didPattern } from '../../../contract/ids.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
-import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { textUpTo, validators } from '../../cli/values/validators.ts'
 
 const counts = ({ replies, likes, reshares }: FeedItem): string =>
   [pluralize(replies, 'reply', 'replies'), pluralize(likes, 'like'), pluralize(reshares, 'reshare')].join(', ')
@@ -111,7 +112,7 @@ const retention = command({
   options: { days: amount('maximum age'), posts: amount('maximum number'), megabytes: amount('maximum size') },
   examples: [['feed retention --days 30', 'deletes older ones, now and from now on']],
   run({ values, context }) {
-    const given = Object.entries(values).flatMap(([name, text]) => (text ? [[name, Number(text)] as const] : []))
+    const given = Object.entries(values).flatMap(([name, value]) => (value ? [[name, value] as const] : []))
     return printResult(
       context,
       (node, signal) =>

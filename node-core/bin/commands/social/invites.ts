@@ -10,13 +10,14 @@ import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
 import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
 import { phoneWarnings } from '../../cli/sharing/invite.ts'
-import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
+import { findCircle, nameOf, pageLines, printResult } from '../../cli/social.ts'
+import { fromSchema, textUpTo, validators } from '../../cli/values/validators.ts'
 import { afterSignUp, connectCommand, reachTexts } from './connect.ts'
 import { deltaChatCommands } from './delta-chat.ts'
 import { personLine } from './people.ts'
 
-const aDid = { what: 'a DID from “vivim connect help”', accepts: (text: string) => did.safeParse(text).success }
-const onOff = (summary: string) => ({ type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary }) as const
+const aDid = fromSchema('a DID from “vivim connect help”', did)
+const onOff = (summary: string) => ({ type: 'string', value: 'on|off', takes: validators.onOff, summary }) as const
 
 const help = command({
   name: 'connect help',
@@ -38,9 +39,9 @@ const help = command({
         if (decline && (decline === accept || !offers.some(({ id }) => id === decline)))
           throw new VivimError('not-found', 'There is no such offer.')
         // Only this call can still be refused, so it comes first.
-        if (accept) await node.call('help-offers.answer', { id: did.parse(accept), accept: true }, signal)
-        if (decline) await node.call('help-offers.answer', { id: did.parse(decline), accept: false }, signal)
-        if (friends) await node.call('network.configure', { helpFriends: friends === 'on' }, signal)
+        if (accept) await node.call('help-offers.answer', { id: accept, accept: true }, signal)
+        if (decline) await node.call('help-offers.answer', { id: decline, accept: false }, signal)
+        if (friends !== undefined) await node.call('network.configure', { helpFriends: friends }, signal)
         const { helpFriends, reachability } = await node.call('network.status', {}, signal)
         return { helpFriends, reachability, ...(await node.call('help-offers.list', {}, signal)) }
       },

@@ -6,7 +6,8 @@ import { type Command, command } from '../../cli/arguments.ts'
 import { pluralize } from '../../cli/format.ts'
 import { guestReplyLines, hostedLines, restoredLinkLines, uploadShare } from '../../cli/sharing/link.ts'
 import { shareOptions } from '../../cli/sharing/options.ts'
-import { pageLines, printResult, textUpTo } from '../../cli/social.ts'
+import { pageLines, printResult } from '../../cli/social.ts'
+import { textUpTo } from '../../cli/values/validators.ts'
 
 export const linkCommands: readonly Command[] = [
   command({

@@ -1,4 +1,5 @@
 /** `vivim message`. */
+
 import { createWriteStream } from 'node:fs'
 import { open, stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
@@ -13,8 +14,8 @@ import { collectPages } from '../../cli/pagination.ts'
 import { agrees, confirmContent } from '../../cli/sharing/confirm.ts'
 import { ifAny, shareOptions } from '../../cli/sharing/options.ts'
 import { describeUnread } from '../../cli/sharing/preview.ts'
-import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { textUpTo, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const events = {
@@ -307,13 +308,13 @@ export const messageCommands: readonly Command[] = [
     least: 3,
     options: { number: { type: 'string', value: 'N', takes: validators.amount, summary: 'which attachment (default: 1)' } },
     examples: [['message save Family MESSAGE plan.pdf', 'MESSAGE is an id from “vivim message list”']],
-    run: ({ words: [name = '', message = '', file = ''], values: { number = '1' }, context }) =>
+    run: ({ words: [name = '', message = '', file = ''], values: { number = 1 }, context }) =>
       printResult(
         context,
         async (node, signal) => {
           const path = resolve(file)
           if (await stat(path).catch(() => undefined)) throw new VivimError('already-there', 'Choose a different file name.')
-          const input = { chat: await findChat(node, name, signal), message, index: Number(number) - 1 }
+          const input = { chat: await findChat(node, name, signal), message, index: number - 1 }
           const { bytes, size } = await node.download('chats.file', input, signal)
           await pipeline(bytes, createWriteStream(path, { flags: 'wx', mode: 0o600 })).catch((cause: unknown) => {
             throw new VivimError('not-writable', undefined, { cause })

@@ -1,4 +1,5 @@
 /** `vivim models`: the local models, which find names in a share and search by meaning. */
+
 import { resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type Model, type ModelId, modelIds } from '../../../contract/api/models.ts'
@@ -6,7 +7,7 @@ import { errorOf, throwIfCancelled, VivimError } from '../../../contract/errors.
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { oneLine, truncate } from '../../cli/format.ts'
-import { textUpTo } from '../../cli/social.ts'
+import { textUpTo } from '../../cli/values/validators.ts'
 import { runningNode } from '../../client/connect.ts'
 
 const POLL_MS = 200

@@ -16,17 +16,16 @@ import { VivimError } from '../../../contract/errors.ts'
 import { handle } from '../../../contract/social/person.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
-import { nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/values/validators.ts'
+import { nameOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { fromSchema, textUpTo, validators } from '../../cli/values/validators.ts'
 
 const onOff = (summary: string) =>
   ({
     type: 'string',
     value: 'on|off',
-    takes: { what: '“on” or “off”', accepts: (text: string) => text === 'on' || text === 'off' },
+    takes: validators.onOff,
     summary,
   }) as const
-const isOn = (value: string | undefined): boolean | undefined => (value === undefined ? undefined : value === 'on')
 
 const profileLines = (profile: Profile): string[] => [
   nameOf(profile),
@@ -63,7 +62,7 @@ const set = command({
     'handle': {
       type: 'string',
       value: 'NAME',
-      takes: { what: 'up to 30 letters, digits or underscores', accepts: (text: string) => handle.safeParse(text).success },
+      takes: fromSchema('up to 30 letters, digits or underscores', handle),
       summary: 'the name in your address, NAME@host',
     },
     'name': { type: 'string', value: 'TEXT', takes: textUpTo(MAX_NAME_LENGTH), summary: 'your display name' },
@@ -87,7 +86,7 @@ const set = command({
       const { readImage } = await import('../../../base/files/index.ts')
       await readImage(Readable.from([picture]), MAX_AVATAR_BYTES, 'A profile picture can be at most 512 KiB.')
     }
-    const choices = { approveFollowers: isOn(approve), discoverable: isOn(discoverable), indexable: isOn(indexable) }
+    const choices = { approveFollowers: approve, discoverable, indexable }
     return await printResult(
       context,
       async (node, signal) => {

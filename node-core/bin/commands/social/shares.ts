@@ -5,7 +5,7 @@ import type { Following } from '../../../contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
-import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'
+import type { ConsentAnswer } from '../../../contract/social/policy.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -27,19 +27,9 @@ import {
   updateLines,
   updateShare,
 } from '../../cli/sharing/update.ts'
-import {
-  describeDelivery,
-  indented,
-  nameOf,
-  namesOf,
-  oneOf,
-  pageLines,
-  pageOptions,
-  printResult,
-  readPages,
-  textUpTo,
-} from '../../cli/social.ts'
+import { describeDelivery, indented, nameOf, namesOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
+import { oneOf, textUpTo } from '../../cli/values/validators.ts'
 import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
 import type { NodeClient } from '../../client/client.ts'
 
@@ -125,7 +115,7 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
     if (share) await warnOfNewLink(context, node, share)
     const { digest, ...chosen } = await confirm(node)
     const guestReplies = values['no-replies'] ? false : undefined
-    return { ...content, ...chosen, policy, digest, guestReplies, rule: consentRule.optional().parse(values.consent) }
+    return { ...content, ...chosen, policy, digest, guestReplies, rule: values.consent }
   }
   if (values.invite)
     return printResult(
