@@ -21,6 +21,13 @@ it('carries a draft across the reload, without leaving it in storage', () => {
   expect([...first.stored.values()].join()).not.toContain('six')
 })
 
+it('reloads while a field holds the text of a message’s draft', () => {
+  const { drafts, failed, reload } = openPage(undefined, { typed: () => ['At "six"'] })
+  drafts.write('chat', JSON.stringify({ key: 'one', text: 'At "six"' }))
+  failed(lost)
+  expect(reload).toHaveBeenCalledOnce()
+})
+
 it.for([
   [9, 0],
   [11, 1],

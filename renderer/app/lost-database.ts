@@ -32,8 +32,9 @@ export function reloadWhenDatabaseIsLost({ drafts, storage, typed, now, reload }
   return (error) => {
     if (!String(error).includes('Indexed Database server lost') || now() - reloadedAt < RELOAD_PAUSE_MS) return
     const kept = drafts.all()
-    // Text that is not a draft would be lost. A later failure tries again.
-    if (typed().some((text) => text.trim() !== '' && !Object.values(kept).includes(text))) return
+    // Text that is not a draft would be lost. Some drafts are JSON. A later failure tries again.
+    const isKept = (text: string) => Object.values(kept).some((draft) => draft === text || draft.includes(JSON.stringify(text)))
+    if (typed().some((text) => text.trim() !== '' && !isKept(text))) return
     if (!save({ at: now(), drafts: kept })) return
     reloadedAt = now()
     // Otherwise the browser would ask whether to leave the page.

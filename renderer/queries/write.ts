@@ -30,7 +30,7 @@ export interface WriteOptions<Input, Answer> {
   queue?: string | undefined
   /** False if the answer is all that the screen needs, or if nothing is changed. */
   reload?: boolean | undefined
-  /** For a write that the user did not ask for, such as a read mark. It waits for no reload, and its failure makes no toast. */
+  /** For a write that the user did not ask for, such as a read mark. It waits for no reload, and has no state or error to show. */
   background?: boolean | undefined
 }
 
@@ -85,7 +85,10 @@ export function useWrite<Input, Answer>(
   const [actions] = useState(() => {
     let presses: { input: Input; result: Promise<boolean> }[] = []
     let failedCalls: readonly KeyedCall[] = []
-    const show = (change: Partial<WriteState<Input, Answer>>): void => setState((before) => ({ ...before, ...change }))
+    // Nothing shows a background write, so it must not render the screen again.
+    function show(change: Partial<WriteState<Input, Answer>>): void {
+      if (!latest.current.options.background) setState((before) => ({ ...before, ...change }))
+    }
     const pendingInputs = () => ({ inputs: presses.map(({ input }) => input) })
 
     async function perform(input: Input, end: (outcome: Partial<WriteState<Input, Answer>>) => void): Promise<boolean> {
@@ -137,7 +140,7 @@ export function useWrite<Input, Answer>(
 
     function run(input: Input): Promise<boolean> {
       const newest = presses.at(-1)
-      if (newest && isSame(newest.input, input)) return newest.result
+      if (newest && isSame(newest.input, input) && !latest.current.options.background) return newest.result
       const { promise: result, resolve } = Promise.withResolvers<boolean>()
       const press = { input, result }
       const unmark = markWriting()

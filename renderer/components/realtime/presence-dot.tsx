@@ -1,9 +1,9 @@
 import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { usePresence } from '../../queries/presence.ts'
 import { relativeTime } from '../format/relative-time.ts'
 import css from './realtime.module.css'
-import { usePresence } from './use-presence.ts'
 
 /** A person's status, with its text if `label` is set. Renders nothing if they share no presence. */
 export function PresenceDot({ id, label }: { id: string; label?: boolean }) {

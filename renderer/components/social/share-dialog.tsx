@@ -149,7 +149,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
     }
     await plan.agree(call)
     const saved: SentShare = await (share
-      ? edit({ share: share.id, ...input })
+      ? edit(call, { share: share.id, ...input })
       : invite
         ? call(shareInvites['shares.invite'], { ...input, ...invite, ...phoneLink, phone: !policy.maxViews })
         : call(shares['shares.create'], { ...input, key: draft.key }))

@@ -6,8 +6,8 @@ import type { SharePreview } from '../../../node-core/contract/api/social/share-
 import { policyInput, type Share, type ShareSource, shareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { type ConsentRule, consentRule } from '../../../node-core/contract/social/policy.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { checksum } from '../../checksum.ts'
+import type { Call } from '../../client.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
 import { newKey } from '../../queries/writes.ts'
 
@@ -41,18 +41,17 @@ const choicesOf = (source: ShareSource, { policy, rule, guestReplies }: Share): 
  * so it would reveal what another computer or window has hidden meanwhile.
  */
 export function useEditShare(source: ShareSource, opened: Share | undefined) {
-  const { call } = useClient()
   const seen = useRef(opened && choicesOf(source, opened))
-  async function currentChoices(share: string): Promise<string> {
+  async function currentChoices(call: Call, share: string): Promise<string> {
     const current = await call(shares['shares.get'], { share })
     return choicesOf(current.source, current)
   }
-  return async (input: z.input<(typeof shares)['shares.edit']['input']>): Promise<Share> => {
-    if ((await currentChoices(input.share)) !== seen.current)
+  return async (call: Call, input: z.input<(typeof shares)['shares.edit']['input']>): Promise<Share> => {
+    if ((await currentChoices(call, input.share)) !== seen.current)
       throw new VivimError('conflict', 'Close this dialog, and edit the share again.')
     const saved = await call(shares['shares.edit'], input)
     // Sending the draft can still fail, and the user can then try again.
-    if (saved.state === 'draft') seen.current = await currentChoices(input.share)
+    if (saved.state === 'draft') seen.current = await currentChoices(call, input.share)
     return saved
   }
 }

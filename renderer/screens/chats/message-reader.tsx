@@ -2,7 +2,6 @@ import { useCallback, useEffect, useMemo } from 'react'
 import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { cardOf } from '../../../node-core/contract/social/card.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { useSlow } from '../../app/use-slow.ts'
@@ -13,6 +12,7 @@ import css from '../../components/social/post.module.css'
 import { Entry } from '../../components/social/post-card.tsx'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useSnapshot } from '../../queries/social.ts'
+import { useWrite } from '../../queries/write.ts'
 import { SharedReader } from '../reader/shared/shared-reader.tsx'
 import { positionOf } from '../reader/transcript/positions.ts'
 import type { StorePlace } from '../reader/transcript/use-scroll-position.ts'
@@ -30,15 +30,12 @@ export default function MessageReader({ chat, id }: { chat: string; id: string }
   const content = message?.shared
   const card = useMemo(() => content && cardOf({ content }), [content])
   const parent = `/messages/${chat}#${id}`
-  const { call } = useClient()
+  const { run } = useWrite(chats['chats.set-position'], { background: true })
   const isAway = useIsAway()
   const stored = useSnapshot('chat position', chats['chats.position'], { chat, message: id }, { enabled: !isAway })
   const position = stored.data?.position
   // Reading does not depend on the position, so failures are not shown.
-  const store = useCallback<StorePlace>(
-    (place) => void call(chats['chats.set-position'], { chat, message: id, ...place }).catch(() => {}),
-    [call, chat, id],
-  )
+  const store = useCallback<StorePlace>((place) => void run({ chat, message: id, ...place }), [run, chat, id])
   const isSlow = useSlow(stored.isLoading)
   if (!content || (stored.isLoading && !isSlow))
     return (

@@ -1,8 +1,8 @@
 import { useCallback } from 'react'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import type { Thread } from '../../queries/feed.ts'
+import { useWrite } from '../../queries/write.ts'
 import { type Position, positionOf } from '../reader/transcript/positions.ts'
 import type { StorePlace } from '../reader/transcript/use-scroll-position.ts'
 
@@ -11,11 +11,8 @@ export function usePostPosition({ post: { id }, position }: Thread): {
   kept: Position | undefined
   store: StorePlace | undefined
 } {
-  const { call } = useClient()
-  const store = useCallback<StorePlace>(
-    (place) => void call(feed['feed.set-position'], { id, ...place }).catch(() => {}),
-    [call, id],
-  )
+  const { run } = useWrite(feed['feed.set-position'], { background: true })
+  const store = useCallback<StorePlace>((place) => void run({ id, ...place }), [run, id])
   const stored = position && { ...position, total: 0 }
   return useIsAway() ? { kept: positionOf({ shared: id, units: [] }) ?? stored, store: undefined } : { kept: stored, store }
 }

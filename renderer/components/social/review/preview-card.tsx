@@ -13,12 +13,12 @@ import { CardView } from '../../../../node-core/view/card.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useRead } from '../../../queries/api.ts'
+import { usePreviewFiles } from '../../../queries/preview-files.ts'
 import { Button } from '../../button.tsx'
 import { appKit } from '../../content/kit.ts'
 import { cardMedia } from '../card-media.tsx'
 import css from './editing.module.css'
 import { conversationOf } from './trim.ts'
-import { usePreviewFiles } from './use-preview-files.ts'
 import type { Review } from './use-review.ts'
 
 const STARS_SHOWN = 3

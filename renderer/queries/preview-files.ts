@@ -1,10 +1,10 @@
-import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
-import type { SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
-import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
-import { store } from '../../../../node-core/contract/api/store.ts'
-import { VivimError } from '../../../../node-core/contract/errors.ts'
-import { useClient } from '../../../app/client-context.tsx'
-import type { LoadFile } from '../post-body.tsx'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
+import type { SharePreview } from '../../node-core/contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../node-core/contract/api/social/shares.ts'
+import { store } from '../../node-core/contract/api/store.ts'
+import { VivimError } from '../../node-core/contract/errors.ts'
+import { useClient } from '../app/client-context.tsx'
+import type { LoadFile } from '../components/social/post-body.tsx'
 
 /** Loads a preview's attachments from the library, because no package exists yet. */
 export function usePreviewFiles({ content, files }: SharePreview, pictures: ShareSource['pictures']): LoadFile {

@@ -1,8 +1,7 @@
-// biome-ignore lint/style/noRestrictedImports: the realtime stream writes this key.
 import { useQuery } from '@tanstack/react-query'
-import { type Presence, presence } from '../../../node-core/contract/api/social/presence.ts'
-import { type Did, didPattern } from '../../../node-core/contract/ids.ts'
-import { useClient } from '../../app/client-context.tsx'
+import { type Presence, presence } from '../../node-core/contract/api/social/presence.ts'
+import { type Did, didPattern } from '../../node-core/contract/ids.ts'
+import { useClient } from '../app/client-context.tsx'
 
 /** Undefined for a Fediverse account. The realtime stream keeps the query current. */
 export function usePresence(id: string): Presence | undefined {
