@@ -51,7 +51,6 @@ const newQueries = (away: () => boolean): QueryClient =>
         refetchOnWindowFocus: false,
         retry: (failures, error) => failures < 2 && isVivimError(error) && error.retryable && !away(),
       },
-      mutations: { networkMode: 'always' },
     },
   })
 

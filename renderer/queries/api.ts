@@ -1,26 +1,23 @@
-/** The data layer: reads by method, which are reloaded when a subject in the method's `shows` changes, and actions. */
+/** Reads by method, which are reloaded when a subject in the method's `shows` changes. Writes are in `write.ts`. */
 
 import {
   type InfiniteData,
   infiniteQueryOptions,
   keepPreviousData,
   type QueryKey,
-  type UseMutationOptions,
   useInfiniteQuery,
-  useMutation,
   useQuery,
   useQueryClient,
 } from '@tanstack/react-query'
 import { useEffect, useMemo } from 'react'
 import type { z } from 'zod'
-import { apiRoot, type Method, type Output } from '../../node-core/contract/method.ts'
-import { everything, type Shows } from '../../node-core/contract/subjects.ts'
+import { apiRoot, type Method } from '../../node-core/contract/method.ts'
+import type { Shows } from '../../node-core/contract/subjects.ts'
 import type { ItemOf } from '../all-items.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useLive } from '../app/live-context.tsx'
 import type { Client } from '../client.ts'
 import { readChanged } from '../read-changed.ts'
-import { reloaderOf } from './changes.ts'
 
 interface ReadOptions {
   enabled?: boolean
@@ -87,12 +84,6 @@ export function useSnapshot<M extends Method>(
   })
 }
 
-/** Returns a function that reloads every query of these resources. The node's notice of a change in the library takes a second. */
-export function useReload(...resources: string[]): () => Promise<unknown> {
-  const queries = useQueryClient()
-  return () => Promise.all(resources.map((resource) => queries.invalidateQueries({ queryKey: [resource] })))
-}
-
 /** Like `useRead` without input, for a method that returns `{items}`. */
 export function useItems<M extends Method>(method: M, options?: ReadOptions) {
   const { data, error, refetch } = useRead<Method>(method, {}, options)
@@ -134,24 +125,4 @@ export function usePages<M extends Method>(
   })
   const items = useMemo(() => data?.pages.flatMap((page) => page.items), [data])
   return { items, error, refetch, more: hasNextPage ? () => void fetchNextPage() : undefined, loadingMore: isFetchingNextPage }
-}
-
-/** Calls `method` with the input that `mutate` is given. */
-export function useWrite<M extends Method>(method: M, options?: UseMutationOptions<Output<M>, Error, z.input<M['input']>>) {
-  const { call } = useClient()
-  return useMutation({ ...options, mutationFn: (input: z.input<M['input']>) => call(method, input) })
-}
-
-export type Action = (call: Client['call']) => Promise<unknown>
-
-/** Returns a function for an action's `onSuccess`, which resolves once the screen shows what the action has changed. */
-export function useCaughtUp(): () => Promise<void> {
-  const reloader = reloaderOf(useQueryClient())
-  return useMemo(() => () => reloader.reload(everything), [reloader])
-}
-
-/** Runs API calls, and stays pending until the screen shows their result. */
-export function useAction() {
-  const { call } = useClient()
-  return useMutation({ mutationFn: (action: Action) => action(call), onSuccess: useCaughtUp() })
 }

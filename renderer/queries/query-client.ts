@@ -1,19 +1,7 @@
-import {
-  type InvalidateOptions,
-  type InvalidateQueryFilters,
-  QueryClient,
-  type QueryClientConfig,
-  type QueryKey,
-} from '@tanstack/react-query'
-import { trackSubmissions } from '../components/forms/handle-submit.ts'
+import { type InvalidateOptions, type InvalidateQueryFilters, QueryClient, type QueryKey } from '@tanstack/react-query'
 
 /** A `QueryClient` whose invalidation also repeats a query's first load, because that answer may be older than the change. */
 export class AppQueryClient extends QueryClient {
-  constructor(config?: QueryClientConfig) {
-    super(config)
-    trackSubmissions(this.getMutationCache())
-  }
-
   override async invalidateQueries<Key extends QueryKey>(
     filters?: InvalidateQueryFilters<Key>,
     options?: InvalidateOptions,

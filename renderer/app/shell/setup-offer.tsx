@@ -18,7 +18,7 @@ export default function SetupOffer({ close }: { close(): void }) {
   // The browser asks for its permission only right after a press, so the key is read before.
   const { data } = useRead(push['push.get'], {}, { enabled: mayAsk })
   const subscribe = useSubscribe()
-  const notify = useWrite((_, publicKey: string) => subscribe(publicKey, false))
+  const notify = useWrite((call, publicKey: string) => subscribe(call, publicKey, false))
   useShownError(notify.error)
   const offersPush = data && !data.subscription && !notify.isDone
   const [path] = useLocation()

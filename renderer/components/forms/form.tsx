@@ -20,6 +20,7 @@ interface PlainFormProps extends Omit<ComponentProps<'form'>, 'onSubmit' | 'meth
 
 /** A form without buttons or a write of its own, for a special layout. */
 export const PlainForm = ({ onSubmit, busy, method, className = css.stack, children, ...form }: PlainFormProps) => (
+  // biome-ignore lint/correctness/noRestrictedElements: every other form is built on this one.
   <form
     {...form}
     className={className}

@@ -20,6 +20,7 @@ const MAX_SHARES = 10
 const combine = (results: readonly { data?: Placed[] | undefined }[]): Placed[] => results.flatMap(({ data }) => data ?? [])
 
 export function FriendsReplies({ conversation, children }: { conversation: ConversationId; children: ReactNode }) {
+  // biome-ignore lint/plugin: for the reads below.
   const { call } = useClient()
   const found =
     useRead(shares['shares.of-conversations'], { conversations: [conversation] }, { enabled: useAfterText() }).data?.items ?? []

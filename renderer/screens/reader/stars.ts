@@ -23,6 +23,7 @@ const byPart = (all: readonly { target: PartId; rest: PartId[] }[]): ReadonlyMap
 /** A conversation's starred passages. While the node is unreachable, it shows none. */
 export function useStars(conversation: ConversationId): Stars {
   const text = useText()
+  // biome-ignore lint/plugin: for the read below.
   const { call } = useClient()
   const announce = useAnnounce()
   const { data } = useQuery({
@@ -34,7 +35,7 @@ export function useStars(conversation: ConversationId): Stars {
   })
   const has = (part: PartId): boolean => data?.has(part) === true
   const change = useWrite(
-    async (_, { parts, isStarred }: { parts: readonly PartId[]; isStarred: boolean }) => {
+    async (call, { parts, isStarred }: { parts: readonly PartId[]; isStarred: boolean }) => {
       const [first, ...rest] = new Set(parts)
       if (!first) return
       if (isStarred)

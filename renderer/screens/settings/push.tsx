@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { push } from '../../../node-core/contract/api/social/push.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import type { Call } from '../../client.ts'
 import { useShownError } from '../../components/errors.ts'
 import { Choice } from '../../components/forms/choice.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
@@ -26,6 +27,7 @@ export function PushSettings() {
 
 function PushForm() {
   const text = useText()
+  // biome-ignore lint/plugin: for the read below.
   const { call } = useClient()
   const state = useQuery({
     queryKey: ['push'],
@@ -39,12 +41,12 @@ function PushForm() {
     },
   })
   const subscribe = useSubscribe()
-  async function unsubscribe(): Promise<void> {
+  async function unsubscribe(call: Call): Promise<void> {
     await call(push['push.unsubscribe'], {})
     await (await browserSubscription())?.unsubscribe()
   }
-  const change = useWrite((_, { mode, publicKey }: { mode: Mode; publicKey: string }) =>
-    (mode === 'off' ? unsubscribe() : subscribe(publicKey, mode === 'content')).finally(state.refetch),
+  const change = useWrite((call, { mode, publicKey }: { mode: Mode; publicKey: string }) =>
+    (mode === 'off' ? unsubscribe(call) : subscribe(call, publicKey, mode === 'content')).finally(state.refetch),
   )
   const { data } = state
   const error = change.error ?? state.error
@@ -70,10 +72,9 @@ function PushForm() {
 }
 
 /** Returns a function to call in response to a press. With `content`, pushes name the sender and show an excerpt. */
-export function useSubscribe(): (publicKey: string, content: boolean) => Promise<void> {
+export function useSubscribe(): (call: Call, publicKey: string, content: boolean) => Promise<void> {
   const text = useText()
-  const { call } = useClient()
-  return async (publicKey, content) => {
+  return async (call, publicKey, content) => {
     const titles = {
       message: text('push.message'),
       call: text('push.call'),

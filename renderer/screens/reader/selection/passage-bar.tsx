@@ -47,6 +47,7 @@ export function PassageBar(props: {
 }) {
   const { scroller, path, units, copying, stars } = props
   const text = useText()
+  // biome-ignore lint/plugin: reads the selected messages.
   const { call } = useClient()
   const announce = useAnnounce()
   const actions = useRowActions()

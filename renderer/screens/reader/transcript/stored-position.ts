@@ -10,6 +10,7 @@ import { useOfflineState } from '../../../app/offline-context.tsx'
 import type { Client } from '../../../client.ts'
 import { withTimeout } from '../../../offline/timeout.ts'
 import type { UnitPath } from '../../../queries/library/units.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { useAfterText } from '../after-text.ts'
 import type { StorePlace } from './use-scroll-position.ts'
 
@@ -43,19 +44,14 @@ export function useStoredPosition(conversation: ConversationId, wanted: boolean)
 
 /** Also tells the node that the conversation was opened. */
 export function useStorePosition({ conversation, leaf }: UnitPath): StorePlace {
-  const { call } = useClient()
   const queries = useQueryClient()
   const isAway = useRef(false)
   isAway.current = useOfflineState().figures?.away === true
-  const store = useCallback(
-    (position: z.input<typeof set.input>) => {
-      if (isAway.current) return
-      call(set, position)
-        .then(() => Promise.all(['positions', 'visits'].map((resource) => queries.invalidateQueries({ queryKey: [resource] }))))
-        .catch(() => {})
-    },
-    [call, queries],
-  )
+  const { run } = useWrite(set, {
+    background: true,
+    answered: () => ['positions', 'visits'].map((resource) => queries.invalidateQueries({ queryKey: [resource] })),
+  })
+  const store = useCallback((position: z.input<typeof set.input>) => void (isAway.current || run(position)), [run])
   const isAfterText = useAfterText()
   useEffect(() => {
     if (isAfterText) store({ conversation })
