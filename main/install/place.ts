@@ -2,7 +2,7 @@
 
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
-import { snapOf } from '../../node-core/config/snap.ts'
+import { snapOf } from '../../node-core/contract/snap-folder.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 

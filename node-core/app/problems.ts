@@ -3,12 +3,12 @@
 import { realpath } from 'node:fs/promises'
 import type { ApiCall } from '../assistants/host.ts'
 import type { ContextWith, Feature } from '../base/feature.ts'
-import { snapOf } from '../config/snap.ts'
 import { sampleName } from '../contract/api/library/imports.ts'
 import type { problems as methods } from '../contract/api/problems.ts'
 import { DAY } from '../contract/durations.ts'
 import type { Did } from '../contract/ids.ts'
 import { describeProblem, problemKinds, type UserProblem } from '../contract/problem-kinds.ts'
+import { snapOf } from '../contract/snap-folder.ts'
 import { syncServiceOf } from '../contract/synced-folders.ts'
 
 interface ProblemListDeps {

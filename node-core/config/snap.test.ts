@@ -3,8 +3,8 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { testFolder } from '../../tests/kit/cleanup.ts'
+import { snapOf } from '../contract/snap-folder.ts'
 import { readConfig } from './config.ts'
-import { snapOf } from './snap.ts'
 
 it.each([
   ['/home/ada/snap/code/182/.local/share', 'code'],

@@ -2,12 +2,10 @@
  * A snap, such as VS Code's, may point the XDG variables of its terminal at a folder of its current revision. snapd deletes that
  * folder after two updates. The start script uses this file too.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-
-/** The name of the snap in whose folder `path` is. */
-export const snapOf = (path: string): string | undefined =>
-  /\/(?:snap|\.snap\/data)\/([a-z\d_-]+)\/(?:x?\d+|current|common)(?:\/|$)/.exec(path)?.[1]
+import { snapOf } from '../contract/snap-folder.ts'
 
 /** Leaves out the XDG folders that belong to a snap, unless one already holds a library, a passphrase or the app's profile. */
 export function withoutSnapFolders<Value extends string | undefined>(
