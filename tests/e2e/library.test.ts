@@ -166,7 +166,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('sends an archive request and its undo to the node in order, even when the first request is slow', async () => {
+  it('sends a star and its removal to the node in order, even when the first request is slow', async () => {
     const page = await open()
     const { promise: held, resolve: release } = Promise.withResolvers<void>()
     const seen: string[] = []
@@ -177,16 +177,18 @@ describe('the library', () => {
       await route.continue()
     })
     await row(page, 'Talk 8').focus()
-    await page.keyboard.press('e')
-    await row(page, 'Talk 8').waitFor({ state: 'detached' })
-    await page.getByRole('button', { name: 'Undo' }).click()
-    await row(page, 'Talk 8').waitFor()
-    expect(seen).toEqual(['{"archived":true}'])
+    const star = row(page, 'Talk 8').getByRole('img', { name: 'Starred' })
+    await page.keyboard.press('s')
+    await star.waitFor()
+    await page.keyboard.press('s')
+    await star.waitFor({ state: 'detached' })
+    expect(seen).toEqual(['{"starred":true}'])
     release()
-    await expect.poll(() => seen).toEqual(['{"archived":true}', '{"archived":false}'])
+    await expect.poll(() => seen).toEqual(['{"starred":true}', '{"starred":false}'])
     await page.unroute('**/api/v1/conversations/*')
     await page.reload()
     await row(page, 'Talk 8').waitFor()
+    expect(await star.count()).toBe(0)
     await page.close()
   })
 
