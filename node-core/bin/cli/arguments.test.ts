@@ -51,7 +51,7 @@ describe('command-line parsing', () => {
   it('collects the values of a repeated option into a list', () => {
     expect(run('list --source chatgpt --source claude --limit 5').values).toMatchObject({
       source: ['chatgpt', 'claude'],
-      limit: '5',
+      limit: 5,
     })
   })
 
