@@ -83,6 +83,26 @@ it('declines an invitation from its notification', async () => {
   expect(await membersOf(circle)).toEqual(['owner'])
 })
 
+it('offers to leave a saved copy out of a public post', async () => {
+  const { posts } = await circleWithPosts('Bakers')
+  const { id } = await bo.call('feed.save', { id: posts[0] })
+  await openApp(bo, `/c/${id}`)
+  await loaded()
+  await user.click(screen.getAllByRole('button', { name: 'Share' })[0])
+  const dialog = within(await screen.findByRole('dialog'))
+  await user.click(await dialog.findByRole('checkbox', { name: 'Public' }))
+  await shows('This has text from a private post by ada. You can send it only to ada or to the circle Bakers.')
+  const send = () => dialog.getByRole<HTMLButtonElement>('button', { name: 'Share' })
+  expect(send().disabled).toBe(true)
+  await press('Leave it out')
+  await user.type(dialog.getAllByRole('textbox').filter(({ tagName }) => tagName === 'TEXTAREA')[0], 'I baked today')
+  await expect.poll(() => send().disabled, { timeout: 10_000 }).toBe(false)
+  await user.click(send())
+  await done()
+  const [{ id: share }] = (await bo.call('shares.list', {})).items
+  expect((await bo.call('shares.get', { share })).content).toEqual({ comment: 'I baked today', units: [], attachments: [] })
+})
+
 it('removes a blocked person from the circles that are ticked in the dialog', async () => {
   const [ticked, other] = [await circleWithPosts('Hikers'), await circleWithPosts('Rowers')]
   await circleOf(bo, 'Neighbours', [ada])

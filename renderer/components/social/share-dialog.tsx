@@ -6,6 +6,7 @@ import { type PolicyInput, type Share, type ShareSource, shares } from '../../..
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
+import { outsideAudience } from '../../../node-core/contract/social/saved-copy.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
@@ -37,6 +38,7 @@ import { NeedsProfile } from './profile-form.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { conversationOf } from './review/trim.ts'
 import { useReview } from './review/use-review.ts'
+import { SavedTexts } from './saved-texts.tsx'
 import own from './share.module.css'
 import {
   defaultRule,
@@ -107,7 +109,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
   }
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
-  const items = draft.attached ? [draft.attached] : initial.items
+  const isLeftOut = draft.leftOut === true
+  const items = draft.attached ? [draft.attached] : isLeftOut ? [] : initial.items
   const hasItems = Boolean(items?.length)
   const conversation = share ? undefined : conversationOf(items)
   const attach = (id: ConversationId | undefined): void =>
@@ -124,6 +127,14 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
   // Only a preview shows that this is an agent's session. The remembered choice applies from then on.
   const [{ sharedSteps }] = usePreference()
   if (!share && shown?.steps && !base.include && sharedSteps !== 'none') setBase({ ...base, ...withSteps(base, sharedSteps) })
+  // An edit may narrow a share from an earlier release, so there the node decides.
+  const refused = isEdit ? [] : outsideAudience(shown?.saved ?? [], { ...policy, link: policy.link || invite !== undefined })
+  function leaveOutSaved(): void {
+    const rest = source.items?.filter((item) => !refused.some(({ conversation }) => item.startsWith(conversation))) ?? []
+    // The title and the highlight repeat the text.
+    const kept = { comment: source.comment, pictures: source.pictures, title: undefined, highlight: undefined, items: rest }
+    save({ ...draft, attached: undefined, leftOut: rest.length === 0, changes: kept })
+  }
   const involved = shown?.stakeholders ?? []
   const rule = draft.rule ?? share?.rule ?? (source.stakeholders?.length ? 'unanimous' : defaultRule(shown))
   const hasInvite = Boolean(invite) || (share?.noRecipients === 'invited' && share.policy.circles.length === 0)
@@ -231,7 +242,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
           <SendButton
             review={review}
             isExposed={isExposed}
-            disabled={!hasProfile || !hasAudience || !isCurrent || lacksAddress || plan.isBlocked || page.isLoading}
+            disabled={
+              !hasProfile || refused.length > 0 || !hasAudience || !isCurrent || lacksAddress || plan.isBlocked || page.isLoading
+            }
             label={label}
             action={send}
             answered={(saved) => {
@@ -254,6 +267,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
       {conversation && <EarlierShares conversation={conversation} updated={close} />}
       <NeedsProfile>
         <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
+        <SavedTexts refused={refused} leaveOut={refused.some(({ quoted }) => quoted) ? undefined : leaveOutSaved} />
         <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
         <LinkOptions
           plan={plan}
