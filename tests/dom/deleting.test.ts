@@ -1,5 +1,8 @@
 /** The dialog that deletes a conversation, an import that leaves it out, and the links after a restore. */
+import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { hides, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { soon, until } from '../kit/mail/nodes.ts'
@@ -74,11 +77,28 @@ it('says right after an upload that it left a deleted conversation out', async (
   await shows('nothing new. 1 conversation that you had deleted was left out.')
 })
 
-it('asks about the links that a restore brought back', async () => {
+it('warns a hosted user who signs out of their only device, but not the node’s owner', async () => {
+  const { code } = await ada.call('hosting.create-invite', {})
+  const { did } = await ada.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
+  for (const account of [ada.did, did]) {
+    await openApp({ url: ada.url, call: ada.client(account).call }, '/settings/devices')
+    await press('Sign out of this browser')
+    await loaded()
+    expect(/only device/.test((await screen.findByRole('alertdialog')).textContent)).toBe(account === did)
+  }
+})
+
+it('asks about the links and phones that a restore brought back', async () => {
+  const device = didOf(generateKeyPairSync('ed25519').publicKey)
+  await ada.call('devices.grant', { device, name: 'Pixel', kind: 'phone', capabilities: ['read'], encryption: 'A'.repeat(43) })
   await using backup = await backUp(ada)
   await backup.restore()
   await openApp(ada, '/restore/finish')
   await shows(/does not serve them yet.*Second/)
   await press('Let the remaining links open')
   await hides('Links from the backup')
+  await shows('Refused since the restore')
+  expect(screen.queryByText(/was added to your account/)).toBeNull()
+  await press('Confirm Pixel')
+  await hides('Phones and browsers from the backup')
 })

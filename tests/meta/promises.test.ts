@@ -132,6 +132,7 @@ const defences = {
   ],
   'Lost device': [
     'tests/security/pairing: refuses its sign-in once the device is revoked',
+    'tests/security/restored: is refused and listed after a restore',
     'node-core/log/authority: is ignored when a device revokes itself',
     'tests/security/phone-at-rest: holds no plaintext',
   ],

@@ -1,5 +1,6 @@
 /** The procedures of docs/operating/upgrade.md and backup.md, with the built command. */
 
+import { generateKeyPairSync } from 'node:crypto'
 import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
@@ -7,11 +8,13 @@ import { openSqliteStorage } from '../../node-core/adapters/storage-sqlite/stora
 import { listUpgradeCopies } from '../../node-core/adapters/storage-sqlite/upgrade-copies.ts'
 import { migrations } from '../../node-core/app/migrations.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
+import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { warmMachine } from '../kit/nodes/machine.ts'
 import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
+import { visit } from '../kit/social/link-host.ts'
 
 vi.setConfig({ testTimeout: 300_000 })
 
@@ -55,6 +58,38 @@ it('announces the copy from an upgrade, goes back to the release with it, and re
   expect(upgradeCopies).toMatchObject([{ kind: 'before' }])
   await current.done(['backups', 'remove-copy'], same)
   expect([kept, upgradeCopies[0].path].filter(existsSync)).toEqual([])
+})
+
+it('keeps a revoked link closed after going back to 0.9.0, and names a revoked phone', async (context) => {
+  await requires(context, 'release')
+  await using old = await releasedMachine({}, releases['0.9.0'])
+  await using current = await warmMachine()
+  const same = { data: old.data }
+  const withAddress = ['--allow-loopback-peers']
+  let node = await old.serve(withAddress)
+  let user = await redeem(node.origin, node.link)
+  await user.call('profile.set', { handle: 'ada' })
+  const { id: share, link } = await user.call('shares.create', { comment: 'By link', policy: { link: true } })
+  const device = didOf(generateKeyPairSync('ed25519').publicKey)
+  await user.call('devices.grant', { device, name: 'Phone', kind: 'phone', capabilities: ['read'], encryption: 'A'.repeat(43) })
+  const opens = () => visit(node.origin + link.slice(new URL(link).origin.length)).then(Boolean, () => false)
+  expect(await opens()).toBe(true)
+  await node.stop()
+
+  node = await current.serve([], same)
+  user = await redeem(node.origin, node.link)
+  await user.call('shares.revoke', { share })
+  await user.call('devices.revoke', { device })
+  await node.stop()
+  expect((await current.done(['backups', 'roll-back', '--yes'], same)).stderr).toContain(`vivim device revoke ${device}`)
+
+  node = await old.serve(withAddress)
+  expect(await opens()).toBe(false)
+  await node.stop()
+  node = await current.serve(withAddress, same)
+  expect((await current.done(['device', 'list', '--json'], same)).json().items).toMatchObject([{}, { state: 'unconfirmed' }])
+  await current.done(['share', 'restored', '--keep'], same)
+  expect(await opens()).toBe(true)
 })
 
 it('keeps the newer database of each of two rollbacks', async () => {
