@@ -26,7 +26,7 @@ const neverRunOnCitus: readonly Listed[] = [
   ['app/restore/restore.ts', 'DELETE FROM'],
   ['app/restore/restore-server.ts', 'UPDATE restored'],
   ['app/restore/roll-back.ts', 'DELETE FROM'],
-  ['app/restore/roll-back.ts', 'SELECT did FROM device'],
+  ['app/restore/roll-back.ts', 'FROM event WHERE type'],
   ['app/pairing/replace-account.ts', 'SELECT DISTINCT'],
 ]
 /** Its conditions are collected in an array, of which the first names the account. */

@@ -60,7 +60,7 @@ it('announces the copy from an upgrade, goes back to the release with it, and re
   expect([kept, upgradeCopies[0].path].filter(existsSync)).toEqual([])
 })
 
-it('keeps a revoked link closed after going back to 0.9.0, and names a revoked phone', async (context) => {
+it('keeps a revoked link closed after going back to 0.9.0, and warns of a revoked phone', async (context) => {
   await requires(context, 'release')
   await using old = await releasedMachine({}, releases['0.9.0'])
   await using current = await warmMachine()
@@ -81,7 +81,7 @@ it('keeps a revoked link closed after going back to 0.9.0, and names a revoked p
   await user.call('shares.revoke', { share })
   await user.call('devices.revoke', { device })
   await node.stop()
-  expect((await current.done(['backups', 'roll-back', '--yes'], same)).stderr).toContain(`vivim device revoke ${device}`)
+  expect((await current.done(['backups', 'roll-back', '--yes'], same)).stderr).toContain('the 1 device that you revoked since')
 
   node = await old.serve(withAddress)
   expect(await opens()).toBe(false)

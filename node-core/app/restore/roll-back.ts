@@ -30,8 +30,8 @@ interface RolledBack {
   kept: string
   /** False if the earlier release cannot keep links closed. */
   closesLinks: boolean
-  /** The devices that were revoked after the upgrade. The earlier release cannot refuse them until they are revoked again. */
-  revokedDevices: string[]
+  /** How many devices were revoked after the upgrade. The earlier release accepts them until they are revoked again. */
+  revokedDevices: number
 }
 
 /** Errors: `conflict`, `store-locked`, `storage-full`, `storage-corrupt`. */
@@ -45,7 +45,7 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await makePrivateDirectory(stage)
     await copyStore(copy.path, storeFiles(stage).store)
     await markAsRestored(stage, copy, random)
-    const revokedDevices = [...revokedIn(directory).difference(revokedIn(stage))]
+    const revokedDevices = countRevocations(directory) - countRevocations(stage)
     const kept = await unusedPath(join(backups, `store-after-v${copy.version}`))
     await copyStore(store, kept)
     // Keeps agents and the service from upgrading it again.
@@ -61,10 +61,10 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
   }
 }
 
-function revokedIn(directory: string): Set<string> {
+function countRevocations(directory: string): number {
   const connection = openReadOnly(storeFiles(directory).store, directory)
   try {
-    return new Set(connection.all<{ did: string }>('SELECT did FROM device WHERE cut IS NOT NULL').map(({ did }) => did))
+    return connection.get<{ count: number }>("SELECT count(*) AS count FROM event WHERE type = 'device.revoked'")?.count ?? 0
   } finally {
     connection.close()
   }

@@ -49,8 +49,10 @@ const rollBackCommand = command({
           ? 'Links on this node’s own address stay closed until you check them with “vivim share restored”.'
           : 'That release serves the links that you revoked since. Revoke them again before you start its node.',
       )
-      if (revokedDevices.length > 0) terminal.say('Before you start its node, revoke these devices again:')
-      for (const device of revokedDevices) terminal.say(`  vivim device revoke ${device}`)
+      if (revokedDevices > 0)
+        terminal.say(
+          `That release accepts the ${pluralize(revokedDevices, 'device')} that you revoked since. Run “vivim device revoke” again before you start its node.`,
+        )
       terminal.say(`The newer database is kept as ${kept}. Delete that file when you no longer need it.`)
     }
     return 0
