@@ -23,6 +23,8 @@ export interface Prepared {
   count(): Promise<number>
   /** The node's notice turns the control into its opposite or removes it, so nobody repeats it after a lost answer. */
   settles?: boolean
+  /** The node's notice removes the whole screen, and an error with it. */
+  removesScreen?: boolean
 }
 
 export const actionNames = [
@@ -234,7 +236,13 @@ export function commonActions({ page, call, machine }: SocialUser, bo: SocialNod
       await openConversation(mark)
       await choose(/^Delete/)
       const count = async () => 1 - among((await call('conversations.list', {})).items, mark)
-      return { request: /^DELETE \/conversations\//, button: button('Delete permanently'), count, settles: true }
+      return {
+        request: /^DELETE \/conversations\//,
+        button: button('Delete permanently'),
+        count,
+        settles: true,
+        removesScreen: true,
+      }
     },
     async 'changing a circle’s settings'(mark) {
       const { id: circle } = await call('circles.create', { name: mark.toUpperCase() })

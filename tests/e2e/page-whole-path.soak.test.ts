@@ -92,6 +92,7 @@ const pointed = (method: InputMethod, find: Ways['find']): Ways => ({
     await menu('Add a tag')
     await method.write(page.getByRole('combobox', { name: 'Your tag' }), tag)
     await page.keyboard.press('Enter')
+    await page.getByRole('combobox', { name: 'Your tag' }).waitFor({ state: 'detached' })
   },
   async toExport(page) {
     await method.press(button(page, 'Profile and settings'))
@@ -133,6 +134,7 @@ const byKeys: Ways = {
     await page.getByRole('combobox', { name: 'Your tag' }).waitFor()
     await page.keyboard.type(tag)
     await page.keyboard.press('Enter')
+    await page.getByRole('combobox', { name: 'Your tag' }).waitFor({ state: 'detached' })
   },
   async toExport(page) {
     await page.keyboard.press('Control+k')

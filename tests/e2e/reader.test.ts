@@ -412,6 +412,7 @@ describe('annotating and printing in the reader', () => {
     await page.keyboard.press('t')
     await page.getByRole('combobox', { name: 'Your tag' }).fill('rye')
     await page.keyboard.press('Enter')
+    await page.getByRole('combobox', { name: 'Your tag' }).waitFor({ state: 'detached' })
     await withText('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('rye').waitFor()
     await page.keyboard.press('F2')
     await page.getByRole('textbox', { name: 'Title' }).fill('My bread')

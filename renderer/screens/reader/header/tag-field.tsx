@@ -4,6 +4,7 @@ import { MAX_TAG_LENGTH } from '../../../../node-core/contract/content.ts'
 import { matchesTyped } from '../../../../node-core/text/search/fold.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { LimitNote } from '../../../components/forms/fields.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
 import menu from '../../../components/overlays/menu.module.css'
 import type { Target } from '../../../queries/library/notes.ts'
 import { useSetTag, useTagNames } from '../../../queries/library/tags.ts'
@@ -21,7 +22,12 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
   const announce = useAnnounce()
   const { closeEditor } = useRowActions()
   const close = done ?? closeEditor
-  const set = useSetTag(useReaderConversation(), () => announce(text('reader.tagged', { count: targets.length })))
+  const set = useSetTag(useReaderConversation(), () => {
+    announce(text('reader.tagged', { count: targets.length }))
+    // The field stays until the node has the tag, and also if the user has typed on.
+    if (field.current?.value === submitted.current) close()
+  })
+  const submitted = useRef('')
   const field = useRef<HTMLInputElement>(null)
   const { data: names = [] } = useTagNames()
   const [value, setValue] = useState('')
@@ -31,8 +37,8 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
     const tag = name.trim()
     if (!tag) return close()
     if (tag.length > MAX_TAG_LENGTH) return
+    submitted.current = value
     void set.run({ targets, tag, on: true })
-    close()
   }
   return (
     <ComboboxProvider
@@ -62,6 +68,7 @@ export function TagField({ targets, done }: { targets: readonly Target[]; done?:
         }}
       />
       <LimitNote field={field} limit={MAX_TAG_LENGTH} />
+      <ErrorNotice error={set.error} />
       <ComboboxPopover
         className={`${menu.menu} ${css.list}`}
         gutter={4}
