@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import { internalApi } from '../../node-core/app/internal-api.ts'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
 
@@ -69,4 +71,41 @@ it('leaves the picture with a member whose role changes while the author lacks t
   const { items } = await visit(cy, () => cy.call('feed.list', {}))
   expect(items.find((post) => post.id === id)?.permissions.comment).toBe(false)
   expect(await visit(cy, () => hasPicture(cy, id))).toBe(true)
+})
+
+it('keeps the comment and the content warning when a word of a returned post is hidden', async () => {
+  await using world = await start()
+  const { ada, bo, visit, visits } = world
+  const restore = await world.backUp(ada)
+  const input = { comment: 'A heron and a stork', warning: 'Birds', policy: { circles: [circle] } }
+  const { id } = await visit(ada, () => ada.call('shares.create', input))
+  await visit(bo)
+  await restore()
+  await visits(ada, bo)
+  const { content } = await visit(ada, async () => {
+    await ada.call('shares.edit', { share: id, redact: ['stork'] })
+    return await ada.call('shares.get', { share: id })
+  })
+  expect(content).toMatchObject({ comment: 'A heron and a [redacted]', warning: 'Birds' })
+})
+
+it('closes a returned post of a private conversation to tokens', async () => {
+  await using world = await start()
+  const { ada, bo, visit, visits } = world
+  const id = await visit(ada, async () => {
+    const { id: conversation } = await ada.call('library.capture', { text: 'A heron and a stork' })
+    const share = await ada.call('shares.create', { items: [conversation], policy: { circles: [circle] } })
+    await ada.call('projects.set-private', { conversations: [conversation], private: true })
+    return share.id
+  })
+  const restore = await world.backUp(ada)
+  await visit(ada, () => ada.call('shares.edit', { share: id, redact: ['stork'] }))
+  await visit(bo)
+  await restore()
+  await visits(ada, bo)
+  await visit(ada, async () => {
+    const asToken = internalApi(nodeOf(ada).dispatch, ada.did, {})
+    expect(JSON.stringify(await ada.call('feed.list', {}))).toContain('A heron and a [redacted]')
+    expect(JSON.stringify([await asToken('feed.list', {}), await asToken('shares.list', {})])).not.toContain('heron')
+  })
 })

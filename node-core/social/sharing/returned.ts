@@ -47,7 +47,9 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
   /** Until its package arrives, a share has only its excerpt, so that it can at least be seen and revoked. */
   async function snapshotOf(account: Did, from: Did, id: string, post: WirePost): Promise<Snapshot | undefined> {
     if (!post.package) return undefined
-    const common = { time: post.updated ?? post.published, source: {}, selection: { count: 0, hash: '' }, digest: '' }
+    // An edit or a merge takes these from the source, and would otherwise drop them.
+    const source = { comment: post.content.comment, warning: post.content.warning }
+    const common = { time: post.updated ?? post.published, source, selection: { count: 0, hash: '' }, digest: '' }
     const whole = { ...common, content: post.content, truncated: post.truncated ?? false, package: post.package }
     try {
       if (needsPackage(post)) {

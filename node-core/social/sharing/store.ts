@@ -25,9 +25,13 @@ export function conversationOf({ source: { items = [] }, selection }: Snapshot):
   return only && items.every((item) => item.startsWith(only)) ? (only as ConversationId) : undefined
 }
 
-/** Undefined for a share that an earlier release revoked. */
-export const conversationsIn = ({ snapshot, revokedFrom }: StoredShare): string[] | undefined =>
-  snapshot ? [...new Set(snapshot.source.items?.map((item) => item.slice(0, 26)))] : revokedFrom
+/** Undefined for a share that an earlier release revoked, or whose turns a friend returned after a restore. */
+export function conversationsIn({ snapshot, revokedFrom }: StoredShare): string[] | undefined {
+  if (!snapshot) return revokedFrom
+  const { items, pictures = [] } = snapshot.source
+  if (!items && snapshot.content.units.length > pictures.length) return undefined
+  return [...new Set(items?.map((item) => item.slice(0, 26)))]
+}
 
 export function titleOf({ snapshot, revokedTitle }: StoredShare): string | undefined {
   const { title, comment } = snapshot?.content ?? {}
