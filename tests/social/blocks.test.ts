@@ -1,11 +1,13 @@
 /** What a block takes back, what it keeps from a person for good, and what unblocking returns. */
 import { expect, it } from 'vitest'
+import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { memberReplyMessage, replyStatement, threadMessage } from '../../node-core/social/feed/messages.ts'
 import { postDelete, postDirect, postGroup, postIdOf } from '../../node-core/social/sharing/messages.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { sendDirectly } from '../kit/social/crafted.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 import { prepareVisits } from '../kit/social/visiting-friends.ts'
+import { opened } from '../kit/store/exported.ts'
 import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
@@ -140,4 +142,20 @@ it('leaves a blocked person’s hidden reply out of a post’s count', async () 
   await world.settle()
   await block()
   expect((await ada.call('feed.list', {})).items).toMatchObject([{ id, replies: 1 }])
+})
+
+it('shows no word that a blocked person has hidden in an earlier post', async () => {
+  await using world = await startThree()
+  const { ada, bo, publish, block, unblock } = world
+  const id = await publish(bo, 'A heron and a stork', inCircle)
+  await block()
+  await bo.call('shares.edit', { share: id, redact: ['stork'] })
+  await world.settle()
+  await expect(ada.call('posts.open', { post: id })).rejects.toMatchObject({ code: 'not-found' })
+  const { bytes } = await inProcessClient(nodeOf(ada), ada.did).download('export.get', {})
+  const { files } = await opened(Buffer.concat(await Array.fromAsync(bytes)))
+  expect(files.filter(({ path }) => path.includes(id))).toEqual([])
+  await unblock()
+  await world.wait(DAY)
+  expect((await ada.call('posts.open', { post: id })).comment).toBe('A heron and a [redacted]')
 })

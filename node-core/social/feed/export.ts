@@ -18,7 +18,7 @@ function section({ name, handle }: Person, time: number, text: string): string {
 }
 
 export async function* exportPosts(
-  { context: { clock, records }, sharing }: FeedDeps,
+  { context: { clock, records }, sharing, people }: FeedDeps,
   views: Views,
   account: Did,
   closed: ReadonlySet<string>,
@@ -26,6 +26,7 @@ export async function* exportPosts(
   async function* filesOf(entry: TimelineEntry) {
     const { post } = entry
     if (closed.has(post.id) || closed.has(post.content.quote?.id ?? '')) return
+    if (await people.isBlocked(account, post.author)) return
     // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.
     if (post.author !== account && (!post.permissions.save || post.limited || isExpired(post, clock.now()))) return
     const incomplete = post.truncated || post.limited || post.content.attachments.length > 0

@@ -35,6 +35,8 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
     if (own?.snapshot) return { ...own.snapshot, id, author: account }
     const post = own ? undefined : await deps.posts.find(account, id)
     if (!post || (post.expires ?? Infinity) <= deps.context.clock.now()) throw new VivimError('not-found')
+    // A block refuses edits too, so this copy may show what its author has hidden since.
+    if (await deps.people.isBlocked(account, post.author)) throw new VivimError('not-found')
     return post
   }
 
