@@ -13,7 +13,7 @@ import { createWriter } from '../../../node-core/app/workers/writer-core.ts'
 import { capabilities } from '../../../node-core/contract/events.ts'
 import type { Storage } from '../../../node-core/ports/storage.ts'
 import { timers } from '../../kit/clock.ts'
-import { type Image, Machine } from './machine.ts'
+import { type Image, Machine, type Surroundings } from './machine.ts'
 import { createMailRelays } from './mail-relays.ts'
 import { newFolder } from './world.ts'
 
@@ -25,7 +25,11 @@ const MAX_ROUNDS = 200
 export type ComputerWorld = ReturnType<typeof startComputerWorld>
 
 /** All machines are off. */
-export function startComputerWorld(images: readonly Image[] = [], names = NAMES) {
+export function startComputerWorld(
+  images: readonly Image[] = [],
+  names = NAMES,
+  more: Partial<Pick<Surroundings, 'connect' | 'settings'>> = {},
+) {
   const folder = newFolder()
   const time = timers()
   let now = images[0]?.time ?? Date.now()
@@ -46,8 +50,8 @@ export function startComputerWorld(images: readonly Image[] = [], names = NAMES)
       folder,
       now: clock.now,
       after: time.after,
-      settings: { mail: true, mailRelays: ['one.example', 'two.example'], deviceName: name },
-      connect() {},
+      settings: { mail: true, mailRelays: ['one.example', 'two.example'], deviceName: name, ...more.settings },
+      connect: more.connect ?? (() => {}),
       get outbound() {
         const { crashes } = machine
         return { mail: relays.networkOf(name, () => machine.crashes === crashes && !offline.has(machine)) }

@@ -11,6 +11,7 @@ import { openSqliteStorage } from '../../../node-core/adapters/storage-sqlite/st
 import { migrations } from '../../../node-core/app/migrations.ts'
 import type { OutboundAdapters } from '../../../node-core/app/network/outbound.ts'
 import { createNode, type VivimNode } from '../../../node-core/app/node.ts'
+import { runPendingMerge } from '../../../node-core/app/restore/pending-merge.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { resetMachineState } from '../../../node-core/app/restore/restore.ts'
 import type { NodeClient } from '../../../node-core/bin/client/client.ts'
@@ -67,6 +68,9 @@ export class Machine {
   skew = 0
   /** Pairing needs the HTTP server, which then listens on the local socket only. */
   answersPairing = false
+  /** With this, the HTTP server also listens on loopback, at `url`. */
+  servesWeb = false
+  url = ''
   readonly mailbox: Uint8Array[] = []
   /** The machine crashes at the last of this many points. There is one just before each commit, and one just after. */
   crashIn = Infinity
@@ -101,7 +105,7 @@ export class Machine {
     return await inProcessClient(this.node, this.did).call(name, input)
   }
 
-  async start(): Promise<void> {
+  async start(beforeListening?: (node: VivimNode) => Promise<unknown>): Promise<void> {
     if (this.#asleep) return this.#wake()
     const { crashes } = this
     const isAlive = (): boolean => this.crashes === crashes
@@ -130,7 +134,8 @@ export class Machine {
     this.node = node
     this.hasChanged = true
     this.#world.connect(this, node, isAlive)
-    if (this.answersPairing) await node.listen({ port: false, network: 'all' })
+    await beforeListening?.(node)
+    if (this.answersPairing || this.servesWeb) this.url = (await node.listen({ port: this.servesWeb, network: 'all' })).url
     else await node.start({ acceptPeer: drop, acceptTunnel: drop, acceptBrowser: drop })
   }
 
@@ -166,16 +171,18 @@ export class Machine {
     return image
   }
 
-  /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. */
-  async restore({ directory, time }: Image, phrase: string): Promise<void> {
+  /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. `merges` is `--merge`. */
+  async restore({ directory, time }: Image, phrase: string, merges = false): Promise<void> {
     await this.stop()
     await this.#world.databases?.get(this.#directory)?.[Symbol.asyncDispose]()
-    rmSync(this.#directory, { recursive: true })
+    const previous = [this.#directory, this.#keychain] as const
+    this.#world.databases?.delete(this.#directory)
+    if (!merges) rmSync(this.#directory, { recursive: true })
     this.#directory = this.#copy(directory)
     this.#keychain = new MemoryKeychain()
     const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
     await recoverStore(this.#directory, phrase, parts, (storage) => resetMachineState(storage, random, time))
-    await this.start()
+    await this.start(merges ? (node) => runPendingMerge(node, ...previous) : undefined)
   }
 
   /** Puts an earlier copy of the data folder in place, as a snapshot of the disk does. The machine stays off. */
@@ -228,7 +235,7 @@ export class Machine {
 
   #copy(directory: string | undefined, folder = this.#world.folder): string {
     const copy = mkdtempSync(join(folder, this.name))
-    if (directory) cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith('-shm') })
+    if (directory) cpSync(directory, copy, { recursive: true, filter: (path) => !/(-shm|\.sock)$/.test(path) })
     return copy
   }
 }

@@ -1,6 +1,8 @@
 /** Runs the schedules that `run.ts` sends, one at a time. */
 
 import { on } from 'node:events'
+import { runReadersSchedule } from '../../readers/schedule.ts'
+import { prepareReaders } from '../../readers/world.ts'
 import { runChatSchedule } from './chat-schedule.ts'
 import { prepareComputers } from './computer-world.ts'
 import { runLifeSchedule } from './life-schedule.ts'
@@ -23,6 +25,7 @@ const kinds = {
   life: [prepareLife, runLifeSchedule],
   preferred: [prepareComputers, runPreferredSchedule],
   secrecy: [prepareComputers, runSecrecySchedule],
+  readers: [prepareReaders, runReadersSchedule],
 } as const
 
 export interface Job {

@@ -26,7 +26,18 @@ const MALLOC_OPTIONS = {
 
 const [first = 1, count = 100] = process.argv.slice(2, 4).map(Number)
 const MIX = ['chats', 'visits', 'posts', 'visits'] as const
-const KINDS = ['visits', 'anonymous', 'rhythms', 'newcomers', 'posts', 'chats', 'life', 'preferred', 'secrecy'] as const
+const KINDS = [
+  'visits',
+  'anonymous',
+  'rhythms',
+  'newcomers',
+  'posts',
+  'chats',
+  'life',
+  'preferred',
+  'secrecy',
+  'readers',
+] as const
 const kind = KINDS.find((name) => name === process.argv[4])
 if (![first, count].every(Number.isSafeInteger) || (process.argv[4] && !kind)) {
   console.error(`Usage: node run.ts FIRST COUNT [${KINDS.join('|')}]`)
