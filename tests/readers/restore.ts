@@ -1,12 +1,15 @@
 /** What Ada's restore changes in the model. guide/backups.md and reference/backup.md list what does not come back. */
 import { areApart, byId, type Person, type Post, type State, without } from './state.ts'
 
-/** What the restored computer may show again. Friends tell it of later changes, but only while Ada may still read their post. */
+/**
+ * What the restored computer may show again. Friends tell it of later changes, but only while Ada may still read their post.
+ * Nobody tells it that a request for her consent has ended.
+ */
 function keptFrom(backup: State, state: State, merge: boolean): State {
-  function isTold({ author, audience: { circle } }: Post): boolean {
+  function isTold({ author, stakeholder, audience: { circle } }: Post): boolean {
     const joined = (one: State, who: Person): number | undefined => byId(one.circles, circle)?.members[who]?.since
     const stayed = (who: Person): boolean => joined(backup, who) === joined(state, who)
-    return author === 'ada' ? merge : !areApart(state, 'ada', author) && stayed('ada')
+    return author === 'ada' ? merge : !areApart(state, 'ada', author) && stayed('ada') && stakeholder !== 'ada'
   }
   const posts = backup.posts.map((post) => (isTold(post) ? { ...byId(state.posts, post.id), removedBy: [] } : post))
   // A merge repeats Private and deletions. It brings the conversations again, but does not undo an edit or a note.
