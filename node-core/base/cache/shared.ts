@@ -1,7 +1,8 @@
 /** A cache whose changes also reach the account's other computers. Each of them applies its own limits. */
 import type { ContextWith } from '../feature.ts'
 import type { RowKind } from '../shared-rows.ts'
-import { type Cache, type CacheOptions, createCache } from './cache.ts'
+import { type CacheOptions, createCache } from './cache.ts'
+import type { Cache } from './types.ts'
 
 /** How many of the existing values a new computer gets. */
 const FIRST_VALUES = 500

@@ -10,6 +10,12 @@ import type { SubjectRule } from '../subjects.ts'
 import type { MergeRule } from './merge.ts'
 import type { RepeatRule } from './repeat-rule.ts'
 
+/** The part of a batch that a repeat rule may use. */
+interface RepeatBatch {
+  get<T>(collection: Collection<T>, key: string): Promise<T | undefined>
+  put<T>(collection: Collection<T>, key: string, value: T): void
+}
+
 export interface Collection<T> {
   /** Stored permanently, for example `circles.member`. */
   readonly name: string
@@ -33,7 +39,7 @@ export interface Collection<T> {
    */
   readonly deletionWins?: true
   /** What `vivim restore --merge` repeats of the changes that the account made after the backup. */
-  readonly repeated: RepeatRule<NoInfer<T>>
+  readonly repeated: RepeatRule<NoInfer<T>, RepeatBatch>
 }
 
 const declared: Collection<unknown>[] = []

@@ -1,7 +1,6 @@
 /** How a collection declares what `vivim restore --merge` takes from the store that the backup replaces. */
 import type { z } from 'zod'
 import type { Api } from '../../contract/api/index.ts'
-import type { RecordBatch } from './records.ts'
 
 /** Completes a restriction through the API, as its owner. It runs once all collections' records are written. */
 export type FollowUp = (
@@ -14,7 +13,7 @@ export type FollowUp = (
  * - `'merged'`: each record of the replaced store is added, or combined with the backup's by the collection's `merge`.
  * - A function gets each record of the replaced store, and writes what must hold in the restored one.
  */
-export type RepeatRule<T> =
+export type RepeatRule<T, Batch> =
   | false
   | 'merged'
-  | { repeat(batch: RecordBatch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']
+  | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']

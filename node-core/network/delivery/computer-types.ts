@@ -1,9 +1,10 @@
 /** Delivery's interfaces for the account's computers and their keys. */
 
 import type { RecordBatch } from '../../base/records/index.ts'
+import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { X25519KeyPair } from '../../crypto/x25519.ts'
-import type { Card } from './wire/card.ts'
+import type { Authority } from '../../log/authority.ts'
 import type { PeriodSecret, Periods } from './wire/periods.ts'
 
 /** A device that runs a node, and may act for the account. */
@@ -27,7 +28,7 @@ export interface OwnComputers {
   /** The computers that were revoked on this one, and whose waiting mail it has yet to read. */
   awaitedNodes(account: Did): Promise<readonly Did[]>
   /** Whether this node may act for the account, and its log allows the device that signed this card of the account. */
-  allowsOwnCard(account: Did, card: Card): Promise<boolean>
+  allowsOwnCard(account: Did, card: { grants: readonly Grant[]; authority: Authority }): Promise<boolean>
   /** Whether this node has other or awaited nodes. */
   expectsOwnMail(account: Did): Promise<boolean>
 }

@@ -4,12 +4,21 @@ import type { Mark, SharePreview } from '../../../contract/api/social/share-prev
 import { MAX_REMEMBERED_NAMES, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { type Field, type KnownNames, type ReadNames, redactFields } from '../../../library/redaction/index.ts'
+import { type Field, type KnownNames, type ReadNames, redactFields, type Surroundings } from '../../../library/redaction/index.ts'
 import type { SharingDeps } from '../deps.ts'
 import { knownNames } from '../known-names.ts'
 import { wordsOf } from '../words.ts'
 import type { AccountCall } from './select.ts'
-import type { Rest } from './surroundings.ts'
+
+/** What the unshared rest of the conversations says about the shared text. */
+export interface Rest {
+  /** The certain credentials of the whole conversations. */
+  secrets: readonly string[]
+  /** Undefined if everything that was said is shared. */
+  finds: Surroundings | undefined
+  /** The messages that `omit` shortens or leaves out. The name model may have read them for an earlier preview. */
+  leftOut: readonly Field[]
+}
 
 export interface Checks {
   account: Did

@@ -21,17 +21,9 @@ import {
 import type { CertainCredentials, WholeConversation } from '../../../library/sessions/index.ts'
 import type { SharingDeps } from '../deps.ts'
 import { readBlob } from '../packages.ts'
+import type { Rest } from './check.ts'
 import { postUnitOf, speaker, voiceOf } from './compose.ts'
 import { type AccountCall, conversationOf, type Selection, type Unit } from './select.ts'
-
-export interface Rest {
-  /** The certain credentials of the whole conversations. */
-  secrets: readonly string[]
-  /** Undefined if everything that was said is shared. */
-  finds: Surroundings | undefined
-  /** The messages that `omit` shortens or leaves out. The name model may have read them for an earlier preview. */
-  leftOut: readonly Field[]
-}
 
 interface Reading {
   ids: ReadonlySet<string>
