@@ -28,7 +28,7 @@ export type {
   Subject,
   TransportHost,
 } from './types.ts'
-export { compareCards, parseCard, verifyCard } from './wire/card.ts'
+export { compareCards, verifyCard } from './wire/card.ts'
 export { CLOCK_SKEW_MS, fromCbor, toCbor } from './wire/encoding.ts'
 export { MAX_ENVELOPE_BYTES } from './wire/envelope.ts'
 export { encodeMark, type Mark, openMark } from './wire/mark.ts'

@@ -3,5 +3,5 @@
 export { resolveVivimAccount } from './handlers.ts'
 export { createOffers, type Offers, pageThrough } from './offers.ts'
 export { addPhoneMember, phoneCirclesOf, removePhoneMember } from './phone-members.ts'
-export { circleIdOf, circleScope } from './store.ts'
+export { circleScope } from './store.ts'
 export type { Circles, Roster } from './types.ts'
