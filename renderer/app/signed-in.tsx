@@ -98,7 +98,10 @@ export function SignedIn({ client }: { client: Client }) {
     return () => abort.abort()
   }, [client, queries, session, paired, random, now])
   const shared = useMemo(() => live && overLive(client, live), [client, live])
-  const writes = useMemo(() => live && createWrites(client, queries, live, isAway), [client, queries, live, isAway])
+  const writes = useMemo(
+    () => live && createWrites(client, queries, live, isAway, random),
+    [client, queries, live, isAway, random],
+  )
 
   // Refetch when switching between the node and the offline cache.
   const { version } = useOfflineState()

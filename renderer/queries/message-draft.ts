@@ -3,7 +3,7 @@ import { useMemo } from 'react'
 import { z } from 'zod'
 import { chats } from '../../node-core/contract/api/social/chats.ts'
 import { useSavedDraft } from './drafts.ts'
-import { newKey } from './writes.ts'
+import { useNewKey } from './writes.ts'
 
 const draftFile = z.object({
   id: z.string(),
@@ -44,6 +44,7 @@ export const isBlank = ({ text, replyTo, files, passage }: DraftContent): boolea
   !text && !replyTo && !files?.length && !passage
 
 export function useMessageDraft(place: string) {
+  const newKey = useNewKey()
   const [stored = '', write] = useSavedDraft(place)
   const actions = useMemo(() => {
     function update(next: (current: MessageDraft) => MessageDraft): void {
@@ -57,6 +58,6 @@ export function useMessageDraft(place: string) {
       update((draft) => ({ ...draft, ...(typeof changes === 'function' ? changes(draft) : changes), key: newKey() }))
     }
     return { update, change }
-  }, [write])
+  }, [write, newKey])
   return { draft: useMemo(() => parse(stored), [stored]), ...actions }
 }

@@ -103,7 +103,7 @@ export function useWrite<Input, Answer>(
         undo = options.optimistic?.(input)
         answer = await inTurn(writes, options.queue ?? latest, async () => {
           shown = writes.begin()
-          const call = withKeys(writes.client.call, failedCalls, made)
+          const call = withKeys(writes, failedCalls, made)
           return typeof work === 'function' ? await work(call, input) : ((await call(work, input as never)) as Answer)
         })
         failedCalls = []

@@ -1,27 +1,31 @@
 /** What the writes of one window share: the client, their order, their keys, and the wait until the screen shows a change. */
 import { type QueryClient, replaceEqualDeep } from '@tanstack/react-query'
-import { createContext } from 'react'
+import { createContext, useContext } from 'react'
 import { retryKey } from '../../node-core/contract/api/fields.ts'
 import { isVivimError, VivimError } from '../../node-core/contract/errors.ts'
+import { toBase32 } from '../../node-core/contract/ids.ts'
 import type { Method } from '../../node-core/contract/method.ts'
 import { everything } from '../../node-core/contract/subjects.ts'
 import type { Live } from '../app/live.ts'
+import type { Random } from '../app/random-context.tsx'
 import type { Call, Client } from '../client.ts'
 import { reloaderOf } from './changes.ts'
 
 export interface Writes {
   readonly client: Pick<Client, 'call'>
   isAway(): boolean
+  newKey(): string
   readonly lastInQueue: Map<unknown, Promise<unknown>>
   /** Call it before a write. Call its result after the answer: it resolves once the screen shows what the write has changed. */
   begin(): (outcome: 'answered' | 'failed') => Promise<void>
 }
 
-export function createWrites(client: Client, queries: QueryClient, live: Live, isAway: () => boolean): Writes {
+export function createWrites(client: Client, queries: QueryClient, live: Live, isAway: () => boolean, random: Random): Writes {
   const reloader = reloaderOf(queries)
   return {
     client,
     isAway,
+    newKey: () => toBase32(random(16)),
     lastInQueue: new Map(),
     begin() {
       const before = reloader.notices
@@ -41,13 +45,15 @@ export function createWrites(client: Client, queries: QueryClient, live: Live, i
 export const WritesContext = createContext<Writes>({
   client: { call: () => Promise.reject(new VivimError('unauthenticated')) },
   isAway: () => false,
+  newKey: () => '',
   lastInQueue: new Map(),
   begin: () => async () => {},
 })
 
 export const isSame = (first: unknown, second: unknown): boolean => replaceEqualDeep(first, second) === first
 
-export const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-')
+/** Returns a function that makes a random key. */
+export const useNewKey = (): (() => string) => useContext(WritesContext).newKey
 
 export interface KeyedCall {
   readonly method: Method
@@ -59,7 +65,7 @@ export interface KeyedCall {
  * A `call` that adds a key where the method takes one. A call that equals one of the failed attempt gets that call's key.
  * `made` receives the calls of this attempt.
  */
-export const withKeys = (call: Call, failed: readonly KeyedCall[], made: KeyedCall[]): Call =>
+export const withKeys = ({ client: { call }, newKey }: Writes, failed: readonly KeyedCall[], made: KeyedCall[]): Call =>
   (async (method: Method, input: Record<string, unknown>, signal?: AbortSignal) => {
     if (method.input.shape['key'] !== retryKey || input['key']) return await call(method, input, signal)
     const earlier = failed.find((one) => one.method === method && isSame(one.input, input) && !made.includes(one))

@@ -9,7 +9,7 @@ import { type ConsentRule, consentRule } from '../../../node-core/contract/socia
 import { checksum } from '../../checksum.ts'
 import type { Call } from '../../client.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
-import { newKey } from '../../queries/writes.ts'
+import { useNewKey } from '../../queries/writes.ts'
 
 /** The share gets a one-time invite, which may lead into one of its circles. */
 const inviteChoice = z.object({ circle: z.string().optional(), earlierPosts: z.boolean().optional() })
@@ -77,6 +77,7 @@ export function parseShareDraft(text: string): ShareDraft {
 
 /** The user's input in the share dialog. Undefined while it loads. Writing undefined discards it. */
 export function useShareDraft(place: string, opening: ShareDraft['opening']) {
+  const newKey = useNewKey()
   const [text, write] = useSavedDraft(place)
   // Only stored text is validated, so a half-typed value cannot discard the rest.
   const [edited, setEdited] = useState<ShareDraft>()

@@ -16,7 +16,7 @@ import { fileNote } from '../../components/social/file-notes.ts'
 import social from '../../components/social/social.module.css'
 import type { DraftFile } from '../../queries/message-draft.ts'
 import { useWrite } from '../../queries/write.ts'
-import { newKey } from '../../queries/writes.ts'
+import { useNewKey } from '../../queries/writes.ts'
 
 const needsTick = ({ stored: { check } }: DraftFile): boolean => check.status === 'unchecked' || check.secrets.length > 0
 
@@ -33,6 +33,7 @@ export function useAttachments(
   files: readonly DraftFile[],
   setFiles: (next: (current: readonly DraftFile[]) => DraftFile[]) => void,
 ) {
+  const newKey = useNewKey()
   const text = useText()
   const intl = useIntl()
   const { upload } = useClient()

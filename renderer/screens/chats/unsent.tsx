@@ -12,7 +12,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { showSentMessage } from '../../queries/chats.ts'
 import { type DraftContent, isBlank, type useMessageDraft } from '../../queries/message-draft.ts'
 import { useWrite } from '../../queries/write.ts'
-import { newKey } from '../../queries/writes.ts'
+import { useNewKey } from '../../queries/writes.ts'
 import { toSend } from './attachments.tsx'
 import css from './chats.module.css'
 
@@ -21,6 +21,7 @@ type Drafting = ReturnType<typeof useMessageDraft>
 const without = (all: readonly DraftContent[] = [], { key }: DraftContent): DraftContent[] => all.filter((one) => one.key !== key)
 
 export function useSend(chat: string, { draft, update }: Drafting, sent: () => void) {
+  const newKey = useNewKey()
   const text = useText()
   const queries = useQueryClient()
   const [pending, setPending] = useState<readonly string[]>([])

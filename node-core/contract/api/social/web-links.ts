@@ -100,9 +100,7 @@ export const webLinks = defineMethods({
     shows: ['named post'],
     summary: 'Lists the replies that have come through a share’s links, and your answers, oldest first. Contacts no host.',
     input: z.strictObject({ share: postId }),
-    output: pageOf(
-      guestReply.extend({ ended: z.literal(true).optional().describe('It came through a link that no longer opens.') }),
-    ).extend({ mayAnswer: z.boolean() }),
+    output: pageOf(guestReply).extend({ mayAnswer: z.boolean() }),
     errors: ['not-found'],
   },
   'web-links.answer': {

@@ -30,6 +30,7 @@ export const guestReply = z
       .describe('Plain text.'),
     quote: z.string().max(guestLimits.quote).optional().describe('A passage of the shared text.'),
     time,
+    ended: z.literal(true).optional().describe('In the author’s list: it came through a link that no longer opens.'),
   })
   .meta({ id: 'GuestReply' })
 export type GuestReply = z.output<typeof guestReply>
