@@ -69,7 +69,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
         more: page.more,
         lacks: await backfiller.count(id),
         takesLacks: true,
-        version: parts.version,
+        ...(parts.version && { version: parts.version }),
         rejected: outcomes.flatMap(({ event, code, detail }, change) =>
           code === undefined
             ? []
