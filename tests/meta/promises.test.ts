@@ -5,7 +5,7 @@ import { suiteOf } from '../kit/suites.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
-/** By the first column of the table of defences in the threat model. */
+/** By the name in bold of each defence in the threat model. */
 const defences = {
   'Stolen disk or backup': [
     'tests/security/planted-words: appear unencrypted in no file on disk',
@@ -236,11 +236,11 @@ function runsInCi(test: string): boolean {
 }
 
 it('lists every defence of the threat model, and only statements that the documents make', () => {
-  const table =
+  const list =
     read('docs/reference/threat-model.md')
       .split(/^## /m)
       .find((section) => section.startsWith('Defences')) ?? ''
-  const threats = [...table.matchAll(/^\| (.+?) +\|/gm)].slice(2).map(([, threat]) => threat)
+  const threats = [...list.matchAll(/^- (?:\*\*(.+?)\.\*\*)?/gm)].map(([, threat]) => threat)
   expect(Object.keys(defences)).toEqual(threats)
   const text = (read('README.md') + read('docs/reference/threat-model.md')).replaceAll(/\s+/g, ' ')
   expect(Object.keys(statements).filter((words) => !text.includes(words))).toEqual([])
