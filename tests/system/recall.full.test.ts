@@ -115,6 +115,20 @@ it('lists its tools without opening the store, with the team’s tools only if n
   expect((await machine.done(['mcp'], { input })).stdout).toContain('search_shared')
 })
 
+it('warns of a limit to a tag that no conversation has', { timeout: 180_000 }, async () => {
+  await using machine = await newMachine()
+  await machine.done(['capture', 'Walnuts ripen in October.', '--tag', 'work'])
+  const limits = ['--tag', 'Work', '--tag', 'wrok']
+  const warned = ({ stderr }) => stderr.match(/(?<=no conversation has the tag “)\w+/g)
+  expect(warned(await machine.done(['recall', ...limits]))).toEqual(['wrok'])
+
+  await using _node = await machine.serve()
+  const call = (id) => `${JSON.stringify({ jsonrpc: '2.0', id, method: 'tools/call', params: { name: 'list_conversations' } })}\n`
+  const served = await machine.done(['mcp', ...limits], { input: call(1) + call(2) })
+  expect(warned(served)).toEqual(['wrok'])
+  expect(served.stdout).toContain('Walnuts')
+})
+
 it('sends nothing to a friend while only an agent has the store open', { timeout: 180_000 }, async () => {
   await using ada = await userOn(await newMachine(), 'ada', undefined, { allowLoopbackPeers: true })
   await using bo = await userOn(await newMachine(), 'bo')

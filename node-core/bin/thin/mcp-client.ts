@@ -4,6 +4,7 @@ import { type ToolName, toolDefinitions } from '../../assistants/tools/tool-defi
 import { readConfig } from '../../config/config.ts'
 import { hasSessions, importLastSession } from '../cli/imports/last-session.ts'
 import { findCircle } from '../cli/social.ts'
+import { tagWarnings } from '../cli/unknown-tags.ts'
 import type { NodeClient } from '../client/client.ts'
 import { socketClient } from '../client/socket.ts'
 import { reachNode } from '../client/start.ts'
@@ -28,6 +29,11 @@ export async function callWithClient(given: McpOptions, call: ToolCall, signal: 
     input = { items: [id] }
   }
   return await node.call('assistant.call', { ...limits, ...call, ...(circles.length > 0 && { circles }), tool, input }, signal)
+}
+
+export async function tagWarningsOf(given: McpOptions, signal: AbortSignal): Promise<string[]> {
+  await using node = await clientOf(given, signal)
+  return await tagWarnings(node, given.limits.tags, signal)
 }
 
 /** Tells the model what is wrong with a tool's input, if anything is. */

@@ -49,7 +49,8 @@ export async function runThinMcp(place: Place, args: readonly string[], signal: 
   if (!areNames(tags) || !areNames(projects) || (client !== undefined && !mcpListing.clients.includes(client))) return undefined
   if (reads !== undefined && reads !== 'sessions' && reads !== 'all') return undefined
   const limits = { reads, tags, projects, showSecrets: values['show-secrets'] } as const
-  return await serveMcp({ place, write, client, limits, circles: [] }, { input: standardInput(), output: process.stdout }, signal)
+  const streams = { input: standardInput(), output: process.stdout, errors: process.stderr }
+  return await serveMcp({ place, write, client, limits, circles: [] }, streams, signal)
 }
 
 async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal): Promise<string> {
@@ -64,7 +65,7 @@ async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal):
   })
 }
 
-export async function serveMcp(given: McpOptions, { input, output }: Omit<Streams, 'errors'>, stopping: AbortSignal): Promise<0> {
+export async function serveMcp(given: McpOptions, { input, output, errors }: Streams, stopping: AbortSignal): Promise<0> {
   const { place, account, write, client = '', circles, limits, open } = given
   const { instructions, protocolVersions, sharedTools, clientsWithSessions } = mcpListing
   const ended = new AbortController()
@@ -91,6 +92,17 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
   let nodeAsked = running.then(askNode).catch(() => {})
   let name = 'vivim mcp'
   let isStarted = false
+  let areTagsChecked = limits.tags.length === 0
+
+  /** The warnings are for the user, so they go to standard error and not to the model. A tool call reports a failure. */
+  async function checkTagsOnce(): Promise<void> {
+    if (areTagsChecked) return
+    areTagsChecked = true
+    const { tagWarningsOf } = await import('./mcp-client.ts')
+    for (const line of await tagWarningsOf(given, signal).catch(() => [])) errors.write(`${line}\n`)
+  }
+  // Without a running node, the check waits for the first call that succeeds.
+  void running.then((node) => node && exclusive(checkTagsOnce))
 
   /** So that the first call need not wait. That call reports a failure. */
   function startNodeOnce(): void {
@@ -114,6 +126,7 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
       const call: ToolCall = { name, scopes: write ? ['read', 'write'] : ['read'], tool: tool.name, input, folder }
       const once = () => callTool(given, call, signal)
       const text = await exclusive(() => (tool.annotations?.readOnlyHint ? repeatIfLost(once) : once()))
+      await exclusive(checkTagsOnce)
       return { content: [{ type: 'text', text }] }
     } catch (error) {
       const { title, detail = '' } = toProblem(error)

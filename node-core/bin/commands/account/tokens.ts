@@ -6,6 +6,7 @@ import { type Command, command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import { limitOptions, readsOf } from '../../cli/limit-options.ts'
 import { findCircle } from '../../cli/social.ts'
+import { unknownTagWarning } from '../../cli/unknown-tags.ts'
 import { duration } from '../../cli/values/durations.ts'
 import type { Validator } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -77,8 +78,7 @@ const create = command({
       },
       signal,
     )
-    for (const tag of created.unknownTags ?? [])
-      terminal.say(`Warning: no conversation has the tag “${oneLine(tag)}”, so it opens nothing to this token yet.`)
+    for (const tag of created.unknownTags ?? []) terminal.say(unknownTagWarning(tag))
     if (terminal.json) terminal.printJson(created)
     else terminal.print(created.token)
     return 0

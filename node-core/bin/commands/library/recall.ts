@@ -7,6 +7,7 @@ import { valueAt } from '../../../contract/capture.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { limitOptions, limitsIn, readsOf } from '../../cli/limit-options.ts'
+import { tagWarnings } from '../../cli/unknown-tags.ts'
 import { oneOf } from '../../cli/values/validators.ts'
 import { workingFolder } from '../../cli/working-folder.ts'
 import type { InputOf } from '../../client/client.ts'
@@ -18,6 +19,7 @@ async function recall(context: Context, request: InputOf<'agents.brief'>, isHook
   if (context.config().databaseUrl === undefined && (await storeState(context.dataDirectory)) === 'new') return print('')
   await using node = await context.read({ unattended: isHook })
   print((await node.call('agents.brief', request, context.signal)).text)
+  if (!isHook) for (const line of await tagWarnings(node, request.tags ?? [], context.signal)) context.terminal.say(line)
 }
 
 /**
