@@ -12,6 +12,7 @@ import { conversation as chatgptChat, raw } from '../kit/exports/chatgpt.ts'
 import { importSessions, makeRepository, sessionText } from '../kit/nodes/projects.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { answerOf, callerWith } from '../kit/nodes/token-calls.ts'
+import { twoComputers } from '../kit/nodes/two-computers.ts'
 import { assistantReads, uploaderOn } from '../kit/nodes/uploads.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { liveOf } from '../kit/social/realtime.ts'
@@ -146,6 +147,19 @@ describe('an uploaded conversation', () => {
     expect(await open(server)).toEqual([false, false])
   })
 
+  it('keeps its origin and stays closed on the user’s other computer', async () => {
+    await using both = await twoComputers()
+    const server = await uploaderOn(both.desktop)
+    await server.send(sessionWith('Synced').text())
+    const [{ id: conversation }] = await server.brought()
+    await both.sync()
+    expect(await both.laptop.call('conversations.get', { conversation })).toMatchObject({ uploadedBy: { name: 'Server' } })
+    expect(await assistantReads(both.laptop, conversation)).toBe(false)
+    await both.laptop.call('uploads.allow', { token: server.id, assistants: true })
+    await both.sync()
+    expect(await assistantReads(both.desktop, conversation)).toBe(true)
+  })
+
   it('is closed again if it returns after an undo', async () => {
     const server = await uploaderOn(node)
     const text = sessionWith('Undone').text()
@@ -232,6 +246,13 @@ describe('the upload route', () => {
       status: 403,
       detail: expect.stringContaining('own exports'),
     })
+    expect(await server.brought()).toEqual([])
+  })
+
+  it('refuses a shared file, which can name another person as its author', async () => {
+    const server = await uploaderOn(node)
+    const { name, html } = await node.call('shares.file', { items: [(await node.call('library.capture', { text: 'Ours' })).id] })
+    expect(await server.send(html, { name })).toMatchObject({ status: 403, detail: expect.stringContaining('shared files') })
     expect(await server.brought()).toEqual([])
   })
 
