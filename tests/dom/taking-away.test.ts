@@ -58,6 +58,15 @@ it('tells a viewer why there is no reply field', async () => {
   await shows('You are a viewer in this circle, so you can only read.')
 })
 
+it('tells a viewer why nobody has their earlier post', async () => {
+  const { circle } = await circleWithPosts('Chess')
+  await ada.call('circles.set-role', { circle, who: bo.did, role: 'viewer' })
+  await settled(ada, bo)
+  const [{ id }] = (await bo.call('shares.list', {})).items.filter(({ policy }) => policy.circles.includes(circle))
+  await openApp(bo, `/shares/${id}`)
+  await shows('Withdrawn: you can no longer post in its circle')
+})
+
 it.for([
   ['Leave circle', () => bo, /You lose 2 posts by other members. ada is told/],
   ['Delete circle', () => ada, /The circle ends for 2 members, with 3 posts/],
@@ -101,6 +110,50 @@ it('offers to leave a saved copy out of a public post', async () => {
   await done()
   const [{ id: share }] = (await bo.call('shares.list', {})).items
   expect((await bo.call('shares.get', { share })).content).toEqual({ comment: 'I baked today', units: [], attachments: [] })
+})
+
+/** Bo opens the share dialog on a saved copy, hides a name in his comment, and leaves the copy out of a public post. */
+async function leaveOutCopy(circle: string) {
+  const { id } = await bo.call('feed.save', { id: (await circleWithPosts(circle)).posts[0] })
+  await openApp(bo, `/c/${id}`)
+  await loaded()
+  async function open() {
+    await user.click(screen.getAllByRole('button', { name: 'Share' })[0])
+    return within(await screen.findByRole('dialog'))
+  }
+  const dialog = await open()
+  await user.click(await dialog.findByRole('checkbox', { name: 'Public' }))
+  await user.click(dialog.getByRole('textbox', { name: 'Comment' }))
+  await user.paste('My landlord, Gareth Pembleton, bakes too.')
+  await press('Hide all')
+  await press('Leave it out')
+  return { dialog, open }
+}
+async function sendFrom(dialog) {
+  const button = () => dialog.getByRole('button', { name: 'Share' })
+  await expect.poll(() => button().disabled, { timeout: 10_000 }).toBe(false)
+  await user.click(button())
+  await done()
+  const [{ id: share }] = (await bo.call('shares.list', {})).items
+  return JSON.stringify((await bo.call('shares.get', { share })).content)
+}
+
+it('keeps a name hidden when a saved copy is left out', async () => {
+  const sent = await sendFrom((await leaveOutCopy('Millers')).dialog)
+  expect(sent).toContain('bakes too')
+  expect(sent).not.toMatch(/Pembleton|Rye bread/)
+})
+
+it('puts a saved copy back that the dialog’s draft leaves out', async () => {
+  const { open } = await leaveOutCopy('Brewers')
+  await press('Close dialog')
+  const dialog = await open()
+  await press('Put the conversation back')
+  await user.click(dialog.getByRole('checkbox', { name: 'Public' }))
+  await user.click(dialog.getByRole('checkbox', { name: 'Brewers' }))
+  const sent = await sendFrom(dialog)
+  expect(sent).toContain('Rye bread')
+  expect(sent).not.toContain('Pembleton')
 })
 
 it('removes a blocked person from the circles that are ticked in the dialog', async () => {

@@ -38,6 +38,7 @@ export async function noRecipientsOf(deps: SharingDeps, access: Access, isOnWeb:
   const invite = await deps.invites.findFor(account, share.id)
   if (invite?.state === 'open' && !invite.circle) return 'invited'
   if (!hasAudience(policy)) return invite && invite.state !== 'used' ? 'invite-ended' : 'excluded'
+  if (policy.people.length === 0 && rosters.length === 0) return 'withdrawn'
   return policy.people.length === 0 && rosters.every((roster) => readersOf(roster).length === 1) ? 'empty-circle' : 'excluded'
 }
 

@@ -68,6 +68,9 @@ interface Props {
   close: () => void
 }
 
+/** Leaves out the conversation, and the choices that repeat its text. */
+const noItems: ShareSource = { items: [], highlight: '', highlightUnit: undefined, cardUnit: undefined, summary: false }
+
 export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
   const { draft, ...drafting } = useShareDraft(place, { source: props.initial, circle: props.circle })
@@ -95,9 +98,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
   const { invite } = draft
   const isExposed = Boolean(policy.public || policy.link || invite)
   const hidesSecrets = isExposed && !(isEdit && (share.policy.public || share.policy.link))
+  const isLeftOut = draft.leftOut === true
   const changes = useMemo(
-    () => ({ ...base, ...(hidesSecrets && { hideSecrets: true }), ...draft.changes }),
-    [base, hidesSecrets, draft.changes],
+    () => ({ ...base, ...(hidesSecrets && { hideSecrets: true }), ...draft.changes, ...(isLeftOut && noItems) }),
+    [base, hidesSecrets, draft.changes, isLeftOut],
   )
   const source = { ...initial, ...changes }
   const setInvite = (next: InviteChoice | undefined): void =>
@@ -109,7 +113,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
   }
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
-  const isLeftOut = draft.leftOut === true
   const items = draft.attached ? [draft.attached] : isLeftOut ? [] : initial.items
   const hasItems = Boolean(items?.length)
   const conversation = share ? undefined : conversationOf(items)
@@ -131,9 +134,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
   const refused = isEdit ? [] : outsideAudience(shown?.saved ?? [], { ...policy, link: policy.link || invite !== undefined })
   function leaveOutSaved(): void {
     const rest = source.items?.filter((item) => !refused.some(({ conversation }) => item.startsWith(conversation))) ?? []
-    // The title and the highlight repeat the text.
-    const kept = { comment: source.comment, pictures: source.pictures, title: undefined, highlight: undefined, items: rest }
-    save({ ...draft, attached: undefined, leftOut: rest.length === 0, changes: kept })
+    // The title repeats the text. What the user has hidden or trimmed stays, also for putting the conversation back.
+    const kept = { ...draft.changes, title: undefined }
+    if (rest.length === 0 && !draft.attached) save({ ...draft, leftOut: true, changes: kept })
+    else save({ ...draft, attached: undefined, changes: { ...kept, ...noItems, items: rest } })
   }
   const involved = shown?.stakeholders ?? []
   const rule = draft.rule ?? share?.rule ?? (source.stakeholders?.length ? 'unanimous' : defaultRule(shown))
@@ -268,6 +272,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
       <NeedsProfile>
         <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
         <SavedTexts refused={refused} leaveOut={refused.some(({ quoted }) => quoted) ? undefined : leaveOutSaved} />
+        {isLeftOut && (
+          <div>
+            <Button onClick={() => save({ ...draft, leftOut: false })}>{text('social.saved.put-back')}</Button>
+          </div>
+        )}
         <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
         <LinkOptions
           plan={plan}

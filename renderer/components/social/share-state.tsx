@@ -1,8 +1,10 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
+import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useCapability } from '../../app/session/session-context.tsx'
 import { useRead } from '../../queries/api.ts'
 import { useAwaitedComputer } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
@@ -34,14 +36,18 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   const text = useText()
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
   const computer = useAwaitedComputer(delivery?.state === 'waiting')
+  const isOwnLink = state === 'active' && policy.link && share.hostedLink?.state !== 'live'
+  const restored = useRead(restoredLinks['shares.restored-links'], {}, { enabled: useCapability('admin') && isOwnLink }).data
   if (share.hostedLink?.state !== 'live' && share.hostedLink?.deletingFrom.length) return [text('links.revoking'), CircleAlert]
   if (share.waitsFor) return [text(`places.state.withheld.${share.waitsFor}`), CircleAlert]
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {
+    if (isOwnLink && restored?.items.some(({ id }) => id === share.id)) return [text('places.state.link.restored'), CircleAlert]
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
     if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
     if (share.noRecipients === 'invited') return [text('places.state.invited'), Clock]
     if (share.noRecipients === 'invite-ended') return [text('places.state.invite-ended'), CircleAlert]
+    if (share.noRecipients === 'withdrawn') return [text('places.state.withdrawn'), CircleAlert]
     if (policy.public && !reachable) return [text('places.state.public.vivim'), Check]
     return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : CircleAlert]
   }

@@ -36,7 +36,9 @@ function effectLines({ shares, widened, madePrivate, unanswered }: ProjectChange
         ]
       : []),
     ...(unanswered ? [`${unanswered} of them may belong elsewhere. Decide with “vivim project questions”.`] : []),
-    ...(shares.length > 0 ? ['These shares stay live until you run “vivim share revoke ID”:'] : []),
+    ...(shares.length > 0
+      ? ['These shares stay live until you run “vivim share revoke ID”. One that is scheduled or waits for consent is held back:']
+      : []),
     ...shares.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
   ]
 }

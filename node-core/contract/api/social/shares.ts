@@ -205,10 +205,10 @@ export const share = z
     views: count.describe('Counted only while there is a view limit.'),
     delivery: shareDelivery.nullable().describe('Null unless the share is active and has recipients.'),
     noRecipients: z
-      .enum(['empty-circle', 'invited', 'invite-ended', 'no-followers', 'excluded'])
+      .enum(['empty-circle', 'invited', 'invite-ended', 'no-followers', 'excluded', 'withdrawn'])
       .optional()
       .describe(
-        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `invite-ended`: its invite expired or was cancelled. `excluded`: its policy, a block or a later joining leaves everyone out.',
+        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `invite-ended`: its invite expired or was cancelled. `excluded`: its policy, a block or a later joining leaves everyone out. `withdrawn`: you can no longer post in its circles.',
       ),
     notTold: z
       .object({ total: count, people: z.array(person).describe('The first 20.') })
