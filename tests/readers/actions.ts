@@ -66,8 +66,12 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
 
   const policyOf = ({ circle, people = [], except = [], forbidsQuotes, ...open }: Audience) => ({
     permissions: { quote: !forbidsQuotes },
-    ...{ public: false, link: false, ...open },
-    ...{ circles: circle ? [id(circle)] : [], people: people.map(did), except: except.map(did) },
+    public: false,
+    link: false,
+    ...open,
+    circles: circle ? [id(circle)] : [],
+    people: people.map(did),
+    except: except.map(did),
   })
   function keep(name: string, made: { id: string; link?: string | null }): void {
     ids.set(name, made.id)

@@ -228,8 +228,18 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     const { now } = state
     const post: Post = {
       ...chosen(state, actor, choices),
-      ...{ id: idOf('post', now), author: actor, comment: wordOf('post', now), audience, timing, made: now, opened: now },
-      ...{ barred: [], refusedBy: [], removedBy: [], quotes: quote, stakeholder: ask ?? byId(state.posts, quote)?.author },
+      id: idOf('post', now),
+      author: actor,
+      comment: wordOf('post', now),
+      audience,
+      timing,
+      made: now,
+      opened: now,
+      barred: [],
+      refusedBy: [],
+      removedBy: [],
+      quotes: quote,
+      stakeholder: ask ?? byId(state.posts, quote)?.author,
       state: draft ? 'draft' : 'sent',
     }
     state.posts.push(post)
@@ -331,17 +341,19 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     const { source, words: shared, extras } = chosen(state, actor, choices)
     const readers = Object.fromEntries(PEOPLE.map((one) => [one, receives(state, group, actor, one) ? MUST : NEVER]))
     state.messages.push({
-      ...{
-        id: idOf('message', now),
-        author: actor,
-        chat: group,
-        made: now,
-        source,
-        word: wordOf('message', now),
-        shared,
-        extras,
-      },
-      ...{ readers, holders: { ...readers }, earlier: [], deletedBy: [], isOnItsWay: Boolean(state.absent) },
+      id: idOf('message', now),
+      author: actor,
+      chat: group,
+      made: now,
+      source,
+      word: wordOf('message', now),
+      shared,
+      extras,
+      readers,
+      holders: { ...readers },
+      earlier: [],
+      deletedBy: [],
+      isOnItsWay: Boolean(state.absent),
     })
   },
   editMessage(state, { message: id, actor }) {

@@ -18,7 +18,7 @@ describe('the API method definitions', () => {
       for (const field of pathFields) expect(Object.keys(method.input.shape)).toContain(field)
       for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
       // Deny by default: every method that a session may call needs a capability, except signing out.
-      if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
+      if (!method.capability) expect(method.callers !== 'session' || ['auth.end', 'devices.sign-out'].includes(name)).toBe(true)
       if (method.callers === 'open')
         expect(name).toMatch(
           /^auth\.|^pairings\.(claim|progress|backup-key)$|^hosting\.(info|check-code|sign-up|recover)$|^extension\.info$/,

@@ -153,7 +153,10 @@ export const storedPost = post.extend({
   edits: unitEdits.optional(),
   /** A copy, because the passage may lie beyond the excerpt. No signature covers it, so it is taken only from the author. */
   highlight: highlight.optional().catch(undefined),
-  /** When the quoted post expires. Readers hide the quote from then on, even if both authors are offline. */
+  /**
+   * When the quoted post expires. Readers hide the quote from then on, even if both authors are offline. No signature covers it,
+   * so a member who passes the post on can change when a quote that they already hold is hidden.
+   */
   quoteExpires: time.optional(),
   /** The hashes of the author's `ProjectLink`. Only the members of its circle get them. */
   projects: projectLink.shape.hashes.max(MAX_POST_PROJECTS).optional(),

@@ -88,7 +88,7 @@ it('signs unknown fields and values as an older release would read them', () => 
 
 // A member who passes a post on could forge a field that no signature covers.
 it('lists every field of a post as either signed or unsigned', () => {
-  const unsigned = ['audience', 'edits', 'extent', 'highlight', 'permissions', 'projects', 'revision']
+  const unsigned = ['audience', 'edits', 'extent', 'highlight', 'permissions', 'projects', 'quoteExpires', 'revision']
   expect(new Set(wirePost.keyof().options)).toEqual(new Set([...signedFields.post, ...unsigned]))
   expect(postContent.keyof().options).toEqual(signedFields.content)
   expect(postUnit.keyof().options).toEqual(signedFields.unit)

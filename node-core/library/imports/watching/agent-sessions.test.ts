@@ -163,7 +163,7 @@ it('adds nothing to an import that was undone', async () => {
   ])
 })
 
-it('restores a deleted session that keeps growing only when the user imports it', async () => {
+it('restores a deleted session that keeps growing only when the user asks for that', async () => {
   await using kit = await follow()
   for (const { id } of (await store.call('conversations.list', {})).items)
     await store.call('conversations.delete', { conversation: id })
@@ -171,7 +171,7 @@ it('restores a deleted session that keeps growing only when the user imports it'
   await kit.grow(5000)
   expect(await messages()).toBe(0)
   expect(await kit.imports()).toMatchObject([{ state: 'done', report: { conversations: { deleted: 1 } } }])
-  await kit.jobs.openPaths(store.account, 's1.jsonl', ['s1.jsonl'], { within: path })
+  await kit.jobs.openPaths(store.account, 's1.jsonl', ['s1.jsonl'], { within: path, restoresDeleted: true })
   await kit.idle()
   expect(await messages()).toBe(6)
 })
