@@ -66,7 +66,7 @@ it('shows that an upload waits, and offers the next host after a refusal', async
   host.settings.directory = [host.url, other.url]
   host.settings.fault = (operation, response) => operation === 'create' && answer.promise.then(() => refuse(response))
   await newPost('Anyone with the link')
-  const copy = screen.getByRole<HTMLButtonElement>('button', { name: 'Copy link' })
+  const copy = await screen.findByRole<HTMLButtonElement>('button', { name: 'Copy link' })
   await expect.poll(() => copy.disabled).toBe(false)
   // `press` would wait for the upload.
   await user.click(copy)

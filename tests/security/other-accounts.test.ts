@@ -34,7 +34,7 @@ type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
   `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
-  restore backupKey lacks
+  restore backupKey lacks marker remote assistants
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
