@@ -26,6 +26,7 @@ import type { Migration } from '../ports/storage.ts'
 import { federationMigration } from '../social/federation/tables.ts'
 import { messagesMigration } from '../social/messages/tables.ts'
 import { handlesMigration } from '../social/people/handles.ts'
+import { declaredFates, type TableFate } from '../util/define-migration.ts'
 import { declarations } from './features.ts'
 
 const firstTables = [
@@ -76,3 +77,6 @@ export const migrations: readonly Migration[] = [
       sql: parts.map(([, sql]) => [sql].flat().join('')).join('\n'),
     })),
 ]
+
+/** What a restore does to each table. */
+export const tableFates: Readonly<Record<string, TableFate>> = Object.fromEntries(declaredFates)

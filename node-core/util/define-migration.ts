@@ -15,8 +15,8 @@ declare const declared: unique symbol
 export type MigrationSql = string & { readonly [declared]: true }
 
 const fates = new Map<string, TableFate>()
-/** By table, for the modules loaded so far. `app/migrations.ts` loads them all. */
-export const tableFates: ReadonlyMap<string, TableFate> = fates
+/** By table, for the modules loaded so far. Use `tableFates` of `app/migrations.ts`, which is complete in the bundle too. */
+export const declaredFates: ReadonlyMap<string, TableFate> = fates
 
 export function defineMigration<Sql extends string>(sql: Sql, inRestore: NoInfer<Fates<Sql>>): MigrationSql {
   for (const [table, fate] of Object.entries<TableFate>(inRestore)) fates.set(table, fate)

@@ -5,7 +5,7 @@ import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build, normalizePath } from 'vite'
-import { migrations } from '../../node-core/app/migrations.ts'
+import { migrations, tableFates } from '../../node-core/app/migrations.ts'
 import { allCommandsText, overviewText } from '../../node-core/bin/commands/overview.ts'
 import { mcpListing } from '../../node-core/bin/thin/mcp-listing.ts'
 import { styles } from '../../node-core/render/styles.ts'
@@ -45,7 +45,10 @@ const chunkOf = startupChunks({
 
 /** From source, these modules compute their text. The bundle holds the result. */
 const computedModules = new Map([
-  [source('app/migrations.ts'), `export const migrations = ${JSON.stringify(migrations)}`],
+  [
+    source('app/migrations.ts'),
+    `export const migrations = ${JSON.stringify(migrations)}, tableFates = ${JSON.stringify(tableFates)}`,
+  ],
   [source('render/styles.ts'), `export const styles = ${JSON.stringify(styles)}`],
   [source('bin/thin/mcp-listing.ts'), `export const mcpListing = ${JSON.stringify(mcpListing)}`],
   [

@@ -22,7 +22,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { closeLinksQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
-import { tableFates } from '../../util/define-migration.ts'
+import { tableFates } from '../migrations.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
 import { unpackAccount } from './restore-account.ts'
 
@@ -138,7 +138,7 @@ export async function resetMachineState(storage: Transactor, random: RandomBytes
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])
     }
-    for (const [table, fate] of tableFates) if (fate !== 'kept') await tx.run(`DELETE FROM ${table}`)
+    for (const [table, fate] of Object.entries(tableFates)) if (fate !== 'kept') await tx.run(`DELETE FROM ${table}`)
   })
 }
 

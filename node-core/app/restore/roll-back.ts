@@ -17,8 +17,7 @@ import type { UpgradeCopy } from '../../adapters/storage-sqlite/upgrade-copies.t
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import { closeLinksQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
-import { tableFates } from '../../util/define-migration.ts'
-import { migrations } from '../migrations.ts'
+import { migrations, tableFates } from '../migrations.ts'
 
 /** The schema that added the table in which a restore is noted. */
 const RESTORES_SINCE = 18
@@ -101,6 +100,6 @@ async function markAsRestored(directory: string, { version, created }: UpgradeCo
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account'))
       await tx.run('UPDATE account SET epoch = ? WHERE id = ?', [random(16), id])
     for (const { name } of await tx.all<{ name: string }>("SELECT name FROM sqlite_schema WHERE type = 'table'"))
-      if (tableFates.get(name) === 'emptied') await tx.run(`DELETE FROM ${name}`)
+      if (tableFates[name] === 'emptied') await tx.run(`DELETE FROM ${name}`)
   })
 }
