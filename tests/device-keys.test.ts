@@ -35,7 +35,7 @@ function server() {
   }
   const fetch: Fetch = async (input, init) => {
     if (!state.online) throw new TypeError('offline')
-    if (init?.method === 'DELETE') return new Response('{}')
+    if (init?.method === 'DELETE' || String(input) === '/api/v1/devices/sign-out') return new Response('{}')
     const body = JSON.parse(String(init?.body))
     switch (String(input)) {
       case '/api/v1/auth/challenge':
