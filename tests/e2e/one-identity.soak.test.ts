@@ -143,7 +143,7 @@ describe('one account on several devices', () => {
     await screen.getByRole('alertdialog').getByRole('button', { name: 'Revoke' }).click()
     await pocket.getByRole('heading', { name: 'This device was revoked' }).waitFor(longPoll)
     await pocket.reload()
-    await pocket.getByRole('heading', { name: 'Sign in to VIVIM' }).waitFor()
+    await pocket.getByRole('heading', { name: 'This device was revoked' }).waitFor()
     const state = async () =>
       (await b.json('devices.list')).items.find(({ name }: { name: string }) => name === 'Pocket phone').state
     await expect.poll(state, longPoll).toBe('revoked')

@@ -107,7 +107,7 @@ describe('pairing', () => {
     await desktop.getByRole('alertdialog').getByRole('button', { name: 'Revoke' }).click()
     await heading(phone, 'This device was revoked').waitFor()
     await phone.reload()
-    await heading(phone, 'Sign in to VIVIM').waitFor()
+    await heading(phone, 'This device was revoked').waitFor()
     await row.getByText('Revoked').waitFor()
     await context.close()
   })

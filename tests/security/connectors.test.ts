@@ -339,7 +339,9 @@ describe('a grant', () => {
   it('reads only coding sessions and saves nothing, whatever scope the app asks for', async () => {
     const { access_token } = await world.redeem(await world.approve(world.authorizeUrl({ scope: 'read write share admin' })))
     expect(await (await world.callTool(access_token)).text()).toMatch(/^(?!.*diary).*linker/)
-    expect((await (await world.callTool(access_token, 'save_snippet', { text: 'x' })).json()).result.isError).toBe(true)
+    expect((await (await world.callTool(access_token, 'save_snippet', { text: 'x' })).json()).error.message).toContain(
+      'not found',
+    )
   })
 
   it('that reads only sessions can draft what it saved, which stays closed to coding agents', async () => {
