@@ -102,8 +102,9 @@ describe('a user on someone else’s node', () => {
       userMayCall(hostedAccess, name, method, { invited: true }),
     )
     const withPath = allowed.filter(([, { input }]) => Object.keys(input.shape).some((field) => /^(paths?|folder)$/.test(field)))
-    // Blame compares its path as text, and opens nothing. A snippet's folder is refused: see the next test.
-    expect(withPath.map(([name]) => name)).toEqual(['projects.blame', 'library.capture'])
+    // Blame and uploads compare their paths as text, and open nothing. A snippet's folder is refused: see the next test.
+    expect(withPath.map(([name]) => name)).toEqual(expect.arrayContaining(['projects.blame', 'library.capture', 'uploads.send']))
+    expect(withPath).toHaveLength(3)
     const added = api['network.configure']
     for (const name of ['printers.add', 'network.reset', 'account.reset'])
       expect(userMayCall(hostedAccess, name, added, { invited: false }), name).toBe(false)
