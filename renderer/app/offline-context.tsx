@@ -21,7 +21,8 @@ const never = () => () => {}
 /** The state of the offline cache. */
 export function useOfflineState(): OfflineState {
   const held = useOffline()
-  return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.currentState ?? nothing)
+  const current = (): OfflineState => held?.offline.currentState ?? nothing
+  return useSyncExternalStore(held?.offline.subscribe ?? never, current, current)
 }
 
 /** Whether this is a paired device that cannot reach its computer. */

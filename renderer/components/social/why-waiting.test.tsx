@@ -50,7 +50,8 @@ it.each([
   ['no-internet', 'for a connection'],
   ['relay-down', 'for a connection'],
 ] as const)('with the trouble %s, a waiting share and invite say “%s”', (trouble, words) => {
-  const share = { state: 'active', delivery: { state: 'waiting', total: 1, delivered: 0, outstanding: [{ person }] } } as Share
+  const delivery = { state: 'waiting', total: 1, delivered: 0, outstanding: [{ person }] }
+  const share = { state: 'active', policy: {}, delivery } as Share
   expect(shown(<ShareState share={share} />, trouble)).toContain(words)
   expect(shown(<ConnectionProgress connection={{ person, state: 'waiting' } as FriendConnection} />, trouble)).toContain(words)
 })
