@@ -61,7 +61,7 @@ export async function makeFolder(path: string): Promise<void> {
   for (let made = resolve(path); made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made))
 }
 
-/** What network and FUSE file systems answer if they cannot flush a directory. EACCES is a folder that one may only write to. */
+/** The errors of network and FUSE file systems that cannot flush a directory. A write-only folder gives EACCES. */
 const cannotFlush: unknown[] = ['EINVAL', 'EBADF', 'ENOTSUP', 'ENOSYS', 'EISDIR', 'EACCES', 'EPERM']
 
 /** Fsyncs a directory where its file system can. Windows cannot, and its journaling makes that unnecessary. */

@@ -78,5 +78,5 @@ export const migrations: readonly Migration[] = [
     })),
 ]
 
-/** What a restore does to each table. */
+/** The declared effect of a restore on each table. */
 export const tableFates: Readonly<Record<string, TableFate>> = Object.fromEntries(declaredFates)

@@ -12,7 +12,7 @@ const named = ({ conversation }: { conversation: string }): string[] => [convers
 /** The id of a message or a unit begins with that of its conversation. */
 const holding = (id: string): string[] => [id.slice(0, 26)]
 
-/** The conversations of which a method's answer holds more than the title. An export of the whole library names none. */
+/** By method: the conversations whose text is in its answer. An export of the whole library lists none. */
 const conversationsRead: Reads = {
   'conversations.messages': named,
   'conversations.units': named,

@@ -19,7 +19,7 @@ export type Capability = (typeof capabilities)[number]
 export type SessionId = string & { readonly session: unique symbol }
 /** The prefix of the session id under which an API token calls. */
 export const API_TOKEN_SESSION = 'token:'
-/** What an API token needs besides its capabilities. Every other caller has all of these. */
+/** Permissions that an API token needs besides its capabilities. Every other caller has all of them. */
 export type Permission = 'messages' | 'secret-links' | 'upload'
 
 export type Rights = Pick<CallBase, 'session' | 'permissions'>
@@ -147,7 +147,7 @@ interface CallBase {
   /** The session's request came straight from this machine, through no proxy or tunnel. */
   readonly direct?: boolean
   readonly capabilities: readonly Capability[]
-  /** Of an API token. Ask with {@link lacks}. */
+  /** Set only for an API token. Check it with {@link lacks}. */
   readonly permissions?: readonly Permission[] | undefined
   /** Aborted when the caller goes away, its session ends, or the node stops. */
   readonly signal: AbortSignal

@@ -187,7 +187,7 @@ function cutoffUnder(authority: Authority, grant: Grant, ancestors: readonly Did
 }
 
 /**
- * Whether the log has nothing against a verified chain of grants, which it need not hold yet. A revoked device and a replaced
+ * Checks a verified chain of grants, which the log need not hold yet, against the log's revocations. A revoked device and a replaced
  * root key can still sign grants, so every link counts. `proven` has the root keys that came with the chain.
  */
 export function allowsChain(authority: Authority, chain: readonly Grant[], proven: Authority): boolean {

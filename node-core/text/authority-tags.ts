@@ -7,7 +7,7 @@ const promptName = /^(?:(?:system|developer|instructions|permissions)(?:$|[\d_:-
 /** Code joins words as in `SystemStatus` and `system.web`, so such a name counts only if it names a message. */
 const messageName =
   /^(?:system|developer)\.?(?:message|msg|prompt|remind|instruct|not[ei]|overrid|context|command|directive|alert|rule|polic)/i
-/** What follows a variable in a comparison, such as `i < system_count;`. */
+/** The characters that can follow a variable in a comparison, such as `i < system_count;`. */
 const operator = /^ *[),;([&?*+]/
 
 /** Replaces the `<` of each such tag with `‹`. */
@@ -21,7 +21,7 @@ export function escapeAuthorityTags(text: string): string {
       lead === '' && /\w$/.test(before) && /^[A-Z][a-z][A-Za-z\d.]*$/.test(name) && /^(?:,|>(?!\p{L}))/u.test(after)
     const isHeader = lead === '' && (name === 'system_error' || /#include ?$/.test(before)) && /^[>/]/.test(after)
     const isComparison = !lead.includes('/') && /[\w)\]] ?$/.test(before) && operator.test(after)
-    // Whatever is closed again is used as a tag.
+    // A name that also has a closing tag is a tag, and not code.
     const isCode = !closed.has(name.toLowerCase()) && (isTypeArgument || isHeader || isComparison)
     const poses = lead.includes('|') || (!isCode && (promptName.test(name) || messageName.test(name)))
     return poses ? `‹${found.slice(1)}` : found

@@ -32,7 +32,7 @@ export function reloadWhenDatabaseIsLost({ drafts, storage, typed, now, reload }
   return (error) => {
     if (!String(error).includes('Indexed Database server lost') || now() - reloadedAt < RELOAD_PAUSE_MS) return
     const kept = drafts.all()
-    // Text that is not a draft would be lost. Some drafts are JSON. A later failure tries again.
+    // Do not reload while typed text is in no draft; a later failure tries again. Some drafts are JSON.
     const isKept = (text: string) => Object.values(kept).some((draft) => draft === text || draft.includes(JSON.stringify(text)))
     if (typed().some((text) => text.trim() !== '' && !isKept(text))) return
     if (!save({ at: now(), drafts: kept })) return

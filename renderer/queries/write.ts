@@ -24,7 +24,7 @@ export interface WriteOptions<Input, Answer> {
   waiting?: string | undefined
   /** Runs after a failure. The error is shown in any case. */
   failed?: ((error: unknown, input: Input) => unknown) | undefined
-  /** What the write is about, for the words of an error's toast. By default, the surrounding `ErrorSubject`. */
+  /** The subject of the write, for the words of an error's toast. By default, the surrounding `ErrorSubject`. */
   about?: Subject | undefined
   /** Writes with the same queue are sent in order. Each hook is a queue of its own by default. */
   queue?: string | undefined

@@ -1,4 +1,4 @@
-/** What the writes of one window share: the client, their order, their keys, and the wait until the screen shows a change. */
+/** State that all writes of one window share: the client, their order, their keys, and the wait until the screen shows a change. */
 import { type QueryClient, replaceEqualDeep } from '@tanstack/react-query'
 import { createContext, useContext } from 'react'
 import { retryKey } from '../../node-core/contract/api/fields.ts'

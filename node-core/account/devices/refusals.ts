@@ -15,7 +15,7 @@ import { canHaveFullAccess } from '../../contract/pairing.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Item } from './grants.ts'
 
-/** By device. Its key is erased, so the mark is never lifted. */
+/** The devices that have signed out. Signing out erases a device's key, so a record is never removed. */
 const signedOut = defineCollection({
   name: 'devices.signed-out',
   source: 'none',
@@ -26,7 +26,7 @@ const signedOut = defineCollection({
 })
 
 interface Unconfirmed {
-  /** When the restored backup was made. A list with another time came with that backup. */
+  /** When the restored backup was made. If the time differs, the list is from an earlier restore. */
   backup: number
   devices: Did[]
 }
@@ -51,7 +51,7 @@ export function createRefusals(context: ContextWith<'clock' | 'problems' | 'reco
     limits: () => ({ items: 1, bytes: Infinity }),
   })
 
-  /** Makes the list on the first call after a restore. `confirmed` is taken off it. */
+  /** Lists the unconfirmed devices on the first call after a restore, and removes `confirmed` from the list. */
   const updateUnconfirmed = (account: Did, confirmed?: Did): Promise<Did[]> =>
     exclusive(account, async () => {
       const restore = await deps.restoreOf(account)
@@ -74,7 +74,7 @@ export function createRefusals(context: ContextWith<'clock' | 'problems' | 'reco
   async function list(account: Did): Promise<Item[]> {
     const [items, unconfirmed] = [await deps.granted(account), await updateUnconfirmed(account)]
     const dids = items.map(({ did }) => did)
-    // Damage must not keep the user from revoking a device.
+    // The user must be able to revoke a device even if these records are damaged.
     const left = await context.records(account).getMany(signedOut, dids).catch(ignoreErrors())
     return items.map((item, n) => {
       if (!hasAccess(item)) return item

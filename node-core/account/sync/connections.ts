@@ -18,7 +18,7 @@ export interface Connection {
   counts: { clock: VectorClock; lacks: number }[]
   /** `down`: this node syncs with others, and reaches none of them. */
   state: 'up' | 'down' | 'unknown'
-  /** When it last reported, in either direction. 0 if not since this node started. */
+  /** When either node last reported its progress to the other. 0 if neither has since this node started. */
   heard: number
   /** An agent has started it, so it sends and receives no messages. */
   onlySyncs: boolean

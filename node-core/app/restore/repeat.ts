@@ -23,7 +23,7 @@ async function repeatCollection<T>(from: MergeSide, into: MergeSide, collection:
   const entries = await from.context.records(did).all(collection)
   const followUps: FollowUp[] = []
 
-  /** A file that is lost stays missing, which closes what refers to it. */
+  /** Skips lost files. A record whose file is missing cannot be read, which is the safe result. */
   async function copyBlobs(value: T | undefined): Promise<void> {
     for (const id of (value !== undefined && collection.blobs?.(value)) || [])
       if ((await into.context.blobs.size(did, id)) === undefined)

@@ -79,7 +79,7 @@ export function createActivity(
   }
 
   async function viewOf(account: Did, { read = [], ...entry }: Entry): Promise<AssistantActivity> {
-    // A read that failed, or that gave only an outline, names its conversation too.
+    // Also list the conversation if the read failed, or returned only an outline.
     const named = entry.tool === 'read_conversation' && entityPattern.test(entry.subject) ? [entry.subject] : read
     const found = (named.slice(0, TITLES_PER_ENTRY) as ConversationId[]).map(async (id) => {
       const shown = await titleOf(account, id)

@@ -30,7 +30,7 @@ async function versionsOf(session: OpenSession, { kind, message }: Passage, quer
   return { before: searchTextOf(before), after: searchTextOf(after), unit }
 }
 
-/** Undefined if the hit owes a word to text that the user removed, because even an empty hit would confirm a guess at that text. */
+/** Undefined if the hit matched text that the user removed. Even a hit without a snippet would confirm a guess at that text. */
 export async function hitAsEdited(
   session: OpenSession,
   hit: Hit,

@@ -31,7 +31,7 @@ const some = (names: readonly string[]): string =>
     ', ',
   )
 
-/** What was said about an agent's change in `unit`, as the user edited it. An edit can renumber the units of its message. */
+/** The edited texts that explain an agent's change in `unit`. An edit can renumber the units of its message. */
 async function editedTexts(session: OpenSession, turn: UnitId, unit: UnitId) {
   const isBeside = (a: UnitId, b: UnitId): boolean => splitUnitId(a).message === splitUnitId(b).message
   const { asked = '', ended = '', events = [] } = (await session.turns()).turns.find((one) => isBeside(one.unit, turn)) ?? {}

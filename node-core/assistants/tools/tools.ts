@@ -179,7 +179,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
         limit: limit ?? 5,
         cursor,
       })
-      /** A conversation whose best passage lost a word to an edit may have all the words in another. */
+      /** If an edit removed a query word from the best passage, looks for another passage with all the words. */
       async function bestOf(session: OpenSession, hit: Hit): Promise<Hit | undefined> {
         const best = await hitAsEdited(session, hit, query, filter)
         if (best || within) return best

@@ -85,7 +85,7 @@ export function createCache<T>(
     )
   }
 
-  /** Has one row more than `limit` if a page follows. */
+  /** Returns one row more than `limit` if there is another page. */
   async function rowsOf(account: Did, { group, cursor, limit }: ListOptions): Promise<Row[]> {
     const [from, parameters] = scope(idOf(account), group)
     return await reader.all<Row>(

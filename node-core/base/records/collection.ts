@@ -38,7 +38,7 @@ export interface Collection<T> {
    * A computer that has seen the deletion can write the record again. Each deleted key leaves a small record behind.
    */
   readonly deletionWins?: true
-  /** What `vivim restore --merge` repeats of the changes that the account made after the backup. */
+  /** Which of the changes since the backup `vivim restore --merge` repeats. */
   readonly repeated: RepeatRule<NoInfer<T>, RepeatBatch>
 }
 

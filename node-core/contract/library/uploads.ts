@@ -1,4 +1,4 @@
-/** What a token with the `upload` scope sends. The key of each of its conversations names the token, which gives it ids of its own. */
+/** Limits and keys for uploads by a token. Each conversation's key includes the token's id, so it collides with no other conversation. */
 
 const MiB = 1024 * 1024
 

@@ -1,4 +1,4 @@
-/** What pastes, captures and uploads do alike with the bytes that they receive. */
+/** Handling of received bytes that pastes, captures and uploads share. */
 import { captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import type { ImportRecord } from '../imports/index.ts'

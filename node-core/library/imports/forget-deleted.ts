@@ -23,7 +23,7 @@ function withoutNames(record: ImportRecord, left: number, leftOut = 0): ImportRe
   return { ...record, name, paths: isOneExport ? paths : [], report: { ...report, name, warnings, conversations } }
 }
 
-/** The record as the sweep will leave it. This also hides the names of what the import left out, which the owner needs to bring it back. */
+/** The record as the sweep will leave it. It also lacks the names of skipped conversations, which only the owner may see. */
 export async function withoutDeletedNames(reader: Reader, account: number, record: ImportRecord): Promise<ImportRecord> {
   const sql = 'SELECT count(*) AS items FROM import_item WHERE account = ? AND import = ?'
   const left = await reader.get<{ items: number }>(sql, [account, record.id])

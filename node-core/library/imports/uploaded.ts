@@ -34,7 +34,7 @@ const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(valu
  * those against the private projects, and puts nothing into a project for them.
  */
 function confined({ project, extra: given = {}, ...conversation }: Conversation, upload: Upload, now: number): Conversation {
-  // The first two would make claims about other conversations and people. A hash or a name in `startedIn` would find a project.
+  // `savedSnippets` and `savedFrom` make claims about other conversations and people. `startedIn` could match a project.
   const { savedSnippets: _saved, savedFrom: _from, startedIn, ...kept } = given
   const start = [project?.id, upload.folder].find((path) => path && normalFolder(path))
   const remote = normalRemote(text(obj(given['git'])?.['repository_url']) ?? '') ?? upload.remote
@@ -70,7 +70,7 @@ export function confinedIntake(intake: Intake, upload: Upload, now: number): Int
     },
     holding: async (source, names) => (await intake.holding(source, [...names, ...names.map(stored)], upload.token)).map(asSent),
     findPrompted: async () => undefined,
-    // These three serve files on this computer and VIVIM's own exports.
+    // Only local files and VIVIM's own exports use these three methods.
     grow: async () => undefined,
     vouch: async () => {},
     personal: () => Promise.reject(ownExport()),

@@ -21,7 +21,7 @@ type Note = Pick<ReturnType<typeof noteView>, 'text' | 'updated'> & {
 }
 
 export interface Edits {
-  /** Differs whenever an edit does. */
+  /** Changes whenever an edit is added, changed or removed. */
   stamp: string
   has(message: MessageId): boolean
   /** Returns the same object if the message has no edit. */

@@ -10,5 +10,5 @@ export const wordId = (word: string): string => idOf('word', fold(word))
 /** These kinds have one entry for a person or thing, however it is spelled. */
 const grouped = new Set<Span['kind']>(redaction.shape.personal.unwrap().options)
 
-/** What a find's id is made from. `original` is its text. */
+/** The value from which a find's id is derived. `original` is the find's text. */
 export const thingOf = ({ kind, identity }: Span, original: string): string => (grouped.has(kind) && identity) || original

@@ -106,13 +106,13 @@ function mayBreakDiagram(text: string, code: Range, { start, end }: Range): bool
   return hasValues && !/\p{L}{2}/u.test(hidden) && line.split('"').length % 2 === 1
 }
 
-/** Brackets do no harm in these. */
+/** Languages in which a stand-in's brackets are no syntax error. */
 const plainText = /^(?:te?xt|plain(?:text)?|md|markdown|e?mail|log|csv|tsv|console|output)$/
 /** Strings and comments, as most languages write them. */
 const stringOrComment =
   /("""|''')[\s\S]*?(?:\1|$)|\/\*[\s\S]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|(?<!\S)(?:#|\/\/|--\s)[^\n]*/g
 
-/** For code without a parser here: the names that stand in an identifier. Without a language, only a longer identifier shows that. */
+/** Finds names inside identifiers, in code that has no parser here. If the language is unknown, only a part of a longer identifier counts. */
 function namesInIdentifiers<One extends Replacement>(
   text: string,
   code: Range & { language: string },

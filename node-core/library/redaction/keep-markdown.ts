@@ -14,7 +14,7 @@ type Delimiter = Range & { whole: Range }
 
 const link = /\[(?:[^[\]\n]|\[[^[\]\n]{0,200}\]){0,1000}\]\(((?:[^\s()]|\([^\s()]{0,200}\)){1,2000})(?: "[^"\n]{0,300}")?\)/dg
 
-/** What a field's text consists of. Positions are those of the share's whole text. */
+/** The Markdown structure of a field's text. Positions are those of the share's whole text. */
 function structureOf(source: string, offset: number) {
   const placed = (start: number, end: number): Range => ({ start: offset + start, end: offset + end })
   const delimiters: Delimiter[] = []

@@ -15,7 +15,7 @@ const MAX_CHARACTERS = 16_000_000
 interface Loaded {
   entry: TreeEntry
   message: Message
-  /** It comes straight after the messages that precede it in the conversation. */
+  /** Whether the message before it in this list is also the one before it in the conversation. */
   isInOrder: boolean
 }
 

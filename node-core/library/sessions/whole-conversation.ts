@@ -8,7 +8,7 @@ import { type CertainCredentials, certainCredentials, everyMessage } from './rea
 type Unit = z.output<typeof unit>
 
 export interface WholeConversation {
-  /** Differs whenever the conversation has changed. It holds only on this node. */
+  /** Changes whenever the conversation does. It is valid only on this node. */
   version: number
   title: string | null
   /** The certain credentials, also those in tools' output. */

@@ -78,7 +78,7 @@ export function receiveFromOwners(
     // The invitation overtook the removal that came before it.
     if (known) await forget(account, id)
     await offers.put(account, { ...body, id, from, time: context.clock.now(), accepted: false })
-    // An earlier invitation's notification would make this one pass for a repeat.
+    // Remove an earlier invitation's notification first, or the new one would be dropped as a duplicate.
     await notifications.retractAll(account, id)
     await notifications.notify(account, { kind: 'circle-invite', from, subject: id, text: body.settings.name })
   })

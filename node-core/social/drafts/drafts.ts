@@ -63,7 +63,7 @@ export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature
     handlers: {
       'drafts.get': async ({ place }, call) => ({ text: await textAt(place, call) }),
       async 'drafts.set'({ place, text }, call) {
-        // Whoever may not read a draft may not replace it.
+        // A caller who may not read a draft may not replace it.
         await textAt(place, call)
         const [{ account }, cache] = [call, cacheOf(place)]
         const draft = { text, place, time: context.clock.now() }

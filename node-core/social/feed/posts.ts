@@ -106,7 +106,7 @@ export function createPosts(deps: FeedDeps) {
       if (isRetitled) await notifications.retractAll(account, post.id, before.post.circle?.id)
       // A circle's posts share a notification, which cannot tell a repeat.
       const isRepeat = kind === 'share' && before?.post.circle && !isRetitled
-      // The quoted author is asked for consent too, which is no second piece of news.
+      // A quote also brings a request for consent. One notification is enough for both.
       if (kind === 'quote' && !before)
         await notifications.retract(account, { kind: 'consent-request', from: post.author, subject: post.id })
       if (kind && !isExtension && !isRepeat)

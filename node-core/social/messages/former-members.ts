@@ -1,4 +1,4 @@
-/** What a group's former members still get of the account's messages: only deletions. */
+/** Sends a group's former members the deletions of the account's messages, and nothing else. */
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'

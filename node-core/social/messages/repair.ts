@@ -104,7 +104,7 @@ export function createRepair(
     if (message.change?.kind === 'delete') return true
     const { states } = await delivery.recipients(account, message.queued ?? [])
     const known = states.get(who)
-    // It was written after the account was removed, and is shown as not delivered. Being added again does not change that.
+    // A message that was written after the account's removal stays undelivered, even if the account is added again.
     const results = [...states.values()]
     const wasRefused =
       results.some(({ error }) => error === 'not-a-member') && !results.some(({ state }) => state === 'delivered')

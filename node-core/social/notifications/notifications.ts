@@ -28,7 +28,7 @@ const ELSEWHERE = 'counted elsewhere'
 const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
 
 type Caller = Call<(typeof notifications)['notifications.list']>
-/** What a caller may not see notices of. */
+/** The subjects whose notifications a caller may not see. */
 interface Closed {
   readonly posts: ReadonlySet<string>
   readonly messages: boolean

@@ -89,7 +89,7 @@ export const blocked: Collection<true> = defineCollection({
   async repeated(batch, who) {
     if (await batch.get(blocked, who)) return undefined
     batch.put(blocked, who, true)
-    // That also ends the follows.
+    // Blocking through the API also ends the follows.
     return (call) => call('people.block', { who })
   },
 })

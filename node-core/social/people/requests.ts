@@ -23,7 +23,7 @@ interface Held {
   text: string
   time: number
   value: unknown
-  /** When the content that it holds expires. */
+  /** When the request's content expires. */
   expires?: number | undefined
 }
 export type Requests = ReturnType<typeof createRequests>

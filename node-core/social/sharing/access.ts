@@ -33,7 +33,7 @@ export interface Access {
   rosters: Roster[]
   /** The people who were blocked when the share was made. Unless it is public, `facts` has them as exceptions. */
   madeDuringBlockOf: string[]
-  /** Why it would not be sent even with its consent and at its date. */
+  /** Set if the share would not be sent even once it has consent and its date has come. */
   withheld?: WaitReason | undefined
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
@@ -76,7 +76,7 @@ export function requireApplied({ unapplied }: StoredShare): void {
   if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
-/** Those whom a share that is made now must leave out for good. */
+/** The blocked people, whom a new share excludes permanently. */
 export const blockedReaders = async ({ people }: SharingDeps, account: Did): Promise<string[]> =>
   (await people.blocked(account)).filter(takesPrivate)
 

@@ -1,4 +1,4 @@
-/** What a block does to the account's private shares. See docs/reference/moderation.md. */
+/** Applies blocks to the account's private shares. See docs/reference/moderation.md. */
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Roster } from '../circles/index.ts'

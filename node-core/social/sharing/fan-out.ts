@@ -35,7 +35,7 @@ export async function situationOf(deps: SharingDeps, batch: RecordBatch, access:
   const sent = before.published === undefined ? new Map<string, string>() : await sentTo(batch, share.id)
   if (before.isPublic && isNewEdition(before, target))
     for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
-  // A new version that members may pass on would outdo the earlier withdrawal.
+  // Withdraw again, because members could pass on the new version, which supersedes the earlier withdrawal.
   if (before.withdrawnFrom && isNewEdition(before, target) && Object.keys(target.scopes).length > 0)
     for (const who of before.withdrawnFrom) if (await deps.people.isBlocked(account, who)) sent.set(who, '')
   const formerCircles = new Map<string, ReadonlySet<string>>()

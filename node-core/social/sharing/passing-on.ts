@@ -63,7 +63,7 @@ export async function fellowReaders(
   return readers
 }
 
-/** Those who were members while someone else's post was for their whole circle, and may hold the replies to it. */
+/** The former members of the circle that someone else's post was sent to. They may hold the replies to it. */
 export async function formerReaders(deps: SharingDeps, account: Did, post: StoredPost): Promise<string[]> {
   const roster = post.author !== account && post.circle && (await deps.circles.roster(account, post.circle.id))
   const item = roster && (await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id)))

@@ -1,4 +1,4 @@
-/** What `restore --merge` makes of a share that both the backup and the replaced store hold. Pure. */
+/** Merges a share that both the backup and the replaced store hold, for `restore --merge`. Pure. */
 import { unitedSource } from './restrictions.ts'
 import { mergePolicies, mergeRules } from './rules.ts'
 import type { StoredShare } from './stored-share.ts'

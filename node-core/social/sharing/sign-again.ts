@@ -40,7 +40,7 @@ export function signSharesAgain(deps: SharingDeps): FeatureHooks {
     if (!snapshot) return
     const prove = createProver(deps, batch, next, snapshot)
     for (const claim of claims) await prove([claim], claim.to ? [claim.to] : [])
-    // The new version would otherwise outdo the withdrawal, and members could pass the post on to a blocked person.
+    // Withdraw again. Otherwise the new version supersedes the withdrawal, and members could pass the post on to a blocked person.
     const blocked = (await deps.people.blocked(account)).filter((who) => progress.withdrawnFrom?.includes(who))
     if (blocked.length > 0) delivery.send(batch, account, postDelete, { key: access.share.key, revision: version }, blocked)
     batch.put(progresses, id, next.progress)

@@ -93,7 +93,7 @@ export interface Sharing extends PostEvents {
   passesGate(account: Did, id: string, who: ActorId): Promise<boolean>
   /** The other members who can read a post that someone else shared with a whole circle. Empty for any other post. */
   fellowReaders(account: Did, post: StoredPost): Promise<Map<ActorId, { mayReply: boolean }>>
-  /** Those who were such readers, and have left the circle since. */
+  /** The former members of the post's circle. */
   formerReaders(account: Did, post: StoredPost): Promise<ActorId[]>
   /** Notes that someone has a public share without being sent it, so that its edits and its withdrawal reach them. */
   addReader(account: Did, id: string, reader: ActorId): Promise<void>

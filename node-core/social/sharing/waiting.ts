@@ -26,7 +26,7 @@ export async function noteWaiting(batch: RecordBatch, id: string, access: Access
   } else if (isNoted) batch.delete(waitingShares, id)
 }
 
-/** The noted shares that still wait, and the ids of the others. */
+/** Divides the recorded shares into those that still wait and those that can be sent. */
 export async function waitingOf(deps: SharingDeps, account: Did): Promise<{ waiting: Access[]; released: string[] }> {
   const found = { waiting: [] as Access[], released: [] as string[] }
   for (const { key } of await deps.context.records(account).all(waitingShares)) {

@@ -38,7 +38,7 @@ async function showsHiddenWord(deps: SharingDeps, account: Did, id: string, snap
       return 'text' in file ? file.text : undefined
     }),
   ]
-  // The stand-ins can hold such a word themselves.
+  // Skip the stand-ins, because their own text could contain a hidden word.
   const fields = texts.flatMap((text) => (text ? { text: text.split(STAND_IN).join('\0'), voice: 'tool' as const } : []))
   const { redactions } = await redactFields(fields, { words, keep, textsOnly: true })
   const shows = redactions.some(({ kind, applied }) => kind === 'custom' && applied)
@@ -46,13 +46,13 @@ async function showsHiddenWord(deps: SharingDeps, account: Did, id: string, snap
   return shows
 }
 
-/** Whether the share does not leave at the moment when the user confirms it. */
+/** Whether the share waits for a date or for consent before it is sent. */
 export const leavesLater = ({ policy, stakeholders }: StoredShare): boolean => policy.starts !== null || stakeholders.length > 0
 
 export const closedSourcesOf = (deps: SharingDeps, account: Did, share: StoredShare): ReturnType<SharingDeps['closedSources']> =>
   deps.closedSources(account, conversationsIn(share) ?? [])
 
-/** Why a share that is not live must not become so. */
+/** The reason why a waiting share must not be sent, if there is one. */
 export async function whyWithheld(
   deps: SharingDeps,
   account: Did,

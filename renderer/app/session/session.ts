@@ -278,7 +278,7 @@ export function createSession({ fetch, store, device, pending, name, tabs }: Ses
     },
     async leave() {
       hasLeft = true
-      // First, because the node is about to end their sessions, and they would sign in again.
+      // Tell the other tabs first. Otherwise they would sign in again when the node ends their sessions.
       tabs?.postMessage('left')
       const isDevice = (await device.load()) !== undefined
       const signal = AbortSignal.timeout(SIGN_OUT_PATIENCE_MS)

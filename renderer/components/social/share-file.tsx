@@ -67,7 +67,7 @@ function SharedBefore({ share, close }: { share: string; close: () => void }) {
 
 const selecting = new Set(['items', 'omit', 'leaf', 'include', 'toolOutput'])
 
-/** A selection that is sent is made anew, with the turns that were written since. So a share's own is left out. */
+/** Omits an existing share's selection. The node would resolve it again, and include the turns that were written since. */
 function requestFor(source: ShareSource, share: Edited | undefined) {
   if (!share) return source
   const changes = Object.entries(source).filter(

@@ -33,7 +33,7 @@ export const useImportReport = (id: ImportId, ended: boolean) =>
 /** Conversations that an import added or changed, newest first. */
 export const useImportedConversations = (id: ImportId) => usePages(conversations['conversations.list'], { import: id, limit: 25 })
 
-/** For uploads and streams, which are no writes of the hook. Returns a function that reloads what an import can change. */
+/** For uploads and streams, which do not use `useWrite`. Returns a function that reloads what an import can change. */
 export function useImportsChanged(): () => Promise<void> {
   const reloader = reloaderOf(useQueryClient())
   return () => reloader.reload([{ kind: 'library' }, { kind: 'account' }])

@@ -13,7 +13,7 @@ import { useRead } from '../../queries/api.ts'
 interface Props {
   person: Person
   close(): void
-  /** More work, after the block. */
+  /** Runs after the block has succeeded. */
   also?(call: Call): Promise<unknown>
   done?(): void
 }

@@ -26,7 +26,7 @@ interface Sending {
   address: string
   tokenFile: string
   authority: string | undefined
-  /** What to send. `hook`: standard input is what an agent gives its hook. */
+  /** The input to send. With `hook`, standard input is the JSON that an agent passes to its hook. */
   what: 'hook' | 'input' | { link: string } | { paths: readonly string[] }
   name: string | undefined
   answer: SpeakerAnswer | undefined

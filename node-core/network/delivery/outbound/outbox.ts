@@ -132,7 +132,7 @@ export function createOutbox(
       progress.get(account)?.known.delete(key)
       return 'gone'
     }
-    // It was cancelled for this recipient, which is not recorded.
+    // The message was cancelled for this recipient. There is no state for that, so it counts as done.
     if (!message.to.includes(to)) return 'delivered'
 
     const { id, type, time, body, answers } = message

@@ -132,7 +132,7 @@ async function restOfOne(
   return { secrets, finds: [selected?.finds, said.finds].filter((finds) => finds !== undefined) }
 }
 
-/** No size of a conversation makes it fail. */
+/** Reads the unshared parts of the conversations, whatever their size. */
 export async function restOf(
   deps: SharingDeps,
   call: AccountCall,

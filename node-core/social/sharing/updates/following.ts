@@ -160,7 +160,7 @@ export function createFollower(
       await exclusive(account, id, () => compare(account, id, watch))
     } catch (error) {
       if (isVivimError(error, 'too-large')) await note(account, id, { ended: 'full', waiting: null })
-      // What is written while it is private must not go out by itself when that is lifted.
+      // Stop automatic updates, so that turns from the private period are not sent when Private is turned off.
       else if (isVivimError(error, 'private-conversation'))
         await note(account, id, automatic || isPrivate ? { automatic: false, isPrivate: true, waiting: null } : 'delete')
       else if (isVivimError(error, 'not-found')) await note(account, id, { ended: 'gone', waiting: null })
@@ -225,7 +225,7 @@ export function createFollower(
       await requireShareable(library, call, [conversation])
       if (automatic && (share.policy.public || share.policy.link))
         throw new VivimError('conflict', 'Additions go automatically only to circles and people, never to the public or a link.')
-      // Whoever holds the token could otherwise write to the share's readers.
+      // Otherwise the token's holder could write to the share's readers.
       if (automatic && decoded(await library['conversations.get']({ conversation }, call)).uploadedBy)
         throw new VivimError('conflict', 'Additions to an uploaded conversation never go automatically.')
       if ((await list(account)).filter(({ id, ended }) => !ended && id !== share.id).length >= MAX_FOLLOWED)

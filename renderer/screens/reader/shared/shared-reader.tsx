@@ -71,7 +71,7 @@ export interface SharedReaderProps {
   parent: string
   /** The unit that the address names. It may become known only after the first render. */
   linked?: number | undefined
-  /** The unit that news leads to. */
+  /** The unit that a notification or an unread reply points to. */
   goal?: number | undefined
   kept: Position | undefined
   store?: StorePlace | undefined

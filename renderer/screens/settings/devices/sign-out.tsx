@@ -66,7 +66,7 @@ function Unsent() {
       offline
         ?.layer()
         .then(async (layer) => setChanges((await layer?.unsent()) ?? []))
-        // The count still warns.
+        // Without their names, the dialog still shows how many changes are unsent.
         .catch(() => {})
   }, [offline, count])
   if (count === 0) return null

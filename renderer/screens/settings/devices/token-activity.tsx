@@ -6,7 +6,7 @@ import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import { Entries, Entry, EntryFact, PageSection } from '../../../components/parts.tsx'
 import { useAssistantActivity } from '../../../queries/tokens.ts'
 
-/** What assistants and tokens have done lately. */
+/** Lists the recent activity of assistants and tokens. */
 export function TokenActivity() {
   const text = useText()
   const items = useAssistantActivity().data?.items ?? []

@@ -9,7 +9,7 @@ import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../../compo
 import { useRead } from '../../../queries/api.ts'
 import { presetLibrary } from '../../library/library-state.ts'
 
-/** What each upload token has brought. A revoked token stays listed while the library has conversations from it. */
+/** Lists each upload token with its conversations. A revoked token stays listed while the library has conversations from it. */
 export function Uploaders({ tokens }: { tokens: readonly ApiToken[] }) {
   const text = useText()
   const { data, error } = useRead(uploads['uploads.list'], {})
