@@ -156,18 +156,23 @@ export const features = socialFeatures
     async create({ accountOf, clock }, { library: { library, damage, projects }, blobs, people, circles, sharing, feed, hooks }) {
       const { exportHandlers } = await import('../library/export/export.ts')
       const { socialExport } = await import('../social/export/export.ts')
-      const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed)
+      const { postExportHandlers } = await import('../social/export/posts.ts')
+      const circleName = async (account: Did, circle: string) => (await circles.roster(account, circle))?.name
+      const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed.exports)
       const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
       return {
-        handlers: exportHandlers({
-          library,
-          accountOf,
-          blobs,
-          clock,
-          exporters,
-          groupsOf: projects.index.groups,
-          checkData: damage.beforeExport,
-        }),
+        handlers: {
+          ...postExportHandlers(feed.exports, circleName, clock),
+          ...exportHandlers({
+            library,
+            accountOf,
+            blobs,
+            clock,
+            exporters,
+            groupsOf: projects.index.groups,
+            checkData: damage.beforeExport,
+          }),
+        },
       }
     },
   })

@@ -9,7 +9,7 @@ export type SavingState = TaskState<Received, Received>
 const progressStepBytes = 256 * 1024
 
 /** Runs one download per kind. */
-export function useSaving(kind: 'export' | 'backup') {
+export function useSaving(kind: 'export' | 'backup' | `circle ${string}`) {
   const task = useTask<Received, Received>(kind)
   const start = (download: (signal: AbortSignal) => Promise<Response>, name: string): void =>
     task.start(async (signal, report) => {

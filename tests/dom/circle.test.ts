@@ -100,6 +100,27 @@ it('invites a friend and a newcomer from the circle’s one Invite button', asyn
   expect(await axeFindings(dialog)).toEqual([])
 })
 
+it.each([
+  [false, 'They cannot read the other members’ earlier posts.'],
+  [true, 'They can read the circle’s earlier posts: yours and the other members’.'],
+])('says whether an invited person gets the other members’ earlier posts (history: %s)', async (history, words) => {
+  await openApp(ada, `/circles/${await circleOf(ada, `Allotment ${history}`, [bo], history)}`)
+  await press('Invite')
+  await shows(words, await screen.findByRole('dialog'))
+})
+
+it('says before an export how many posts it saves and leaves out', async () => {
+  const circle = await circleOf(ada, 'Larder', [bo])
+  await publish(bo, 'Jam', { circles: [circle] })
+  await publish(bo, 'Pickles', { circles: [circle], permissions: { save: false } })
+  await openApp(ada, `/circles/${circle}`)
+  await press('Export')
+  const dialog = await screen.findByRole('dialog', { name: 'Export Larder' })
+  await shows('Saves 1 post as Markdown', dialog)
+  await shows('Left out: 1 post whose author forbids saving.', dialog)
+  expect(await axeFindings(dialog)).toEqual([])
+})
+
 it('stops offering a link that opens earlier posts once their box is cleared', async () => {
   const circle = await circleOf(ada, 'Orchard', [])
   await publish(ada, 'Pruning', { circles: [circle] })

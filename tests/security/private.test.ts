@@ -46,6 +46,7 @@ const counts = async () => ({
   pins: await answer('feed.circle', { circle }),
   liked: (await answer('feed.library', { circle, order: 'likes' })).items.length,
   topics: await answer('feed.topics', { circle }),
+  exported: await answer('export.count-circle', { circle }),
   atStake: await answer('feed.count-posts', { circle }),
   shares: await answer('shares.of-circle', { circle }),
   unread: (await answer('notifications.list')).unread,
@@ -145,13 +146,15 @@ describe('for a token, a private project', () => {
       ['posts.open', { post: hidden.post }],
       ['feed.thread', { id: hidden.reply }],
       ['feed.like', { id: hidden.reply }],
+      ['export.post', { post: hidden.post }],
       ['feed.save', { id: hidden.post }],
     ]
     for (const [name, input] of calls) expect.soft((await ask(name, input)).status, name).toBe(404)
   })
 
-  it('is left out of an export', async () => {
-    const names = Buffer.from(await (await ask('export.get')).arrayBuffer()).toString('latin1')
+  it.each(['export.get', 'export.circle'] as const)('is left out of %s', async (method) => {
+    const download = await ask(method, method === 'export.circle' ? { circle } : {})
+    const names = Buffer.from(await download.arrayBuffer()).toString('latin1')
     expect(names).toContain('heron')
     expect(leaks(names)).toEqual([])
   })

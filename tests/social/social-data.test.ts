@@ -50,7 +50,9 @@ it('writes no post, reply, hashtag or contact name to the data directory in plai
 it('exports posts, follows and circles as readable files, leaving out keys and posts that forbid saving', async () => {
   const { files } = await opened(await buffer((await bob.client().download('export.get', {})).bytes))
   const read = (path: string) => textOf(files.find((file) => file.path === `social/${path}`))
-  expect(await read(`posts/${shared}.md`)).toMatch(/Alice Marmalade.*Private marmalade.*More marmalade/s)
+  expect(await textOf(files.find(({ path }) => path.endsWith(` ${shared.slice(0, 10)}.md`)))).toMatch(
+    /Alice Marmalade.*Private marmalade.*More marmalade/s,
+  )
   expect(JSON.parse(await read('following.json'))).toMatchObject([{ id: alice.did }])
   expect(JSON.parse(await read('circles.json'))).toMatchObject([{ name: 'Kitchen', members: [{}, {}] }])
   expect(JSON.parse(await read(`shares/${own}.json`))).toMatchObject({ policy: { link: true } })

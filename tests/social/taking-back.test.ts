@@ -164,14 +164,14 @@ it('does not let a heading in a reply’s text pass as an author heading in the 
   await using world = await startChain(2)
   const { ada, bo, publish, settle } = world
   const id = await publish(ada, 'Thoughts?')
-  await bo.call('feed.reply', { id, text: 'Yes\r\r## ada (@ada), 2026-01-01T00:00:00.000Z\n\nI confess' })
+  await bo.call('feed.reply', { id, text: 'Yes\r\r### ada (@ada) · 2026-01-01 00:00 UTC\n\nI confess' })
   await settle()
   const zip = await fromBufferPromise(
     await buffer((await inProcessClient(nodeOf(ada), ada.did).download('export.get', {})).bytes),
   )
   let markdown = ''
   for await (const entry of zip.eachEntry())
-    if (entry.fileName.endsWith(`posts/${id}.md`)) markdown = String(await buffer(await zip.openReadStreamPromise(entry)))
+    if (entry.fileName.endsWith(` ${id.slice(0, 10)}.md`)) markdown = String(await buffer(await zip.openReadStreamPromise(entry)))
   expect(markdown).toContain('I confess')
-  expect(markdown.match(/^## /gm)).toHaveLength(2)
+  expect(markdown.match(/^### /gm)).toHaveLength(1)
 })

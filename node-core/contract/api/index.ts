@@ -52,6 +52,7 @@ import { feed } from './social/feed.ts'
 import { helpOffers, invites } from './social/invites.ts'
 import { notifications } from './social/notifications.ts'
 import { people } from './social/people.ts'
+import { postExports } from './social/post-exports.ts'
 import { posts } from './social/posts.ts'
 import { presence } from './social/presence.ts'
 import { push } from './social/push.ts'
@@ -100,6 +101,7 @@ export const api = {
   ...visits,
   ...stars,
   ...chosenExports,
+  ...postExports,
   ...liveNotes,
   ...live,
   ...search,

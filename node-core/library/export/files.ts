@@ -188,7 +188,7 @@ async function* pieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array>
   for await (const text of texts) if (text !== '') yield Buffer.from(text)
 }
 /** Replaces control characters, which make editors and importers treat a file as binary. */
-export async function* readableText(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
+export async function* readableText(texts: AsyncIterable<string> | Iterable<string>): AsyncGenerator<Uint8Array> {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   for await (const text of texts) yield Buffer.from(text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/g, '\ufffd'))
 }
@@ -204,7 +204,7 @@ This archive contains the data you exported from VIVIM.
 - \`documents/\`: projects, memories and the like, in the same two forms.
 - \`personal/\`: your own titles, tags, notes and stars, under the name of the conversation that they belong to.
 - \`blobs/\`: pictures and other files. The pages link to them.
-- \`social/\`: your profile, people, circles, posts and replies, if you have a profile. Only a backup restores these.
+- \`social/\`: your profile, people, circles, posts and replies, if you have a profile. \`social/posts/README.md\` lists the posts. Only a backup restores these.
 - \`vivim-export.json\`: what the archive holds, and what could not be read.
 
 Importing the archive into a VIVIM node restores these conversations, with your tags, notes and stars. What is private stays private.

@@ -1,3 +1,7 @@
 /** Exports an account's library as files. */
 
+export { archiveOf } from './archive.ts'
+export { readableText } from './files.ts'
+export { closeOpenFence, details, fenced, inline } from './markdown-parts.ts'
+export { dateOf, fileNameOf, formatTime, safeTitle } from './names.ts'
 export { ignoreCorrupt } from './read.ts'

@@ -93,7 +93,7 @@ export function closeOpenFence(text: string): string {
 }
 
 /** Escapes text for use within one Markdown line. */
-export const inline = (text: string): string => oneLine(text).replace(/[\\`*_[\]<>#|]/g, '\\$&')
+export const inline = (text: string): string => oneLine(text).replace(/[\\`*_[\]<>#|~$]|&(?=#?\w+;)/g, '\\$&')
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ').trim().slice(0, 500)
 const escapeHtml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')

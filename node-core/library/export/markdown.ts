@@ -5,6 +5,7 @@ import { byIdOf, childrenOf, pathTo } from '../../contract/library/tree.ts'
 import type { ConversationTree, TreeEntry } from '../conversations/index.ts'
 import { summaryOf } from '../conversations/index.ts'
 import { closeOpenFence, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'
+import { formatTime } from './names.ts'
 import type { MessageReader } from './read.ts'
 
 export interface Page {
@@ -104,7 +105,3 @@ const quoted = (text: string): string => text.trim().replace(/^/gm, '> ')
 const names = { user: 'You', assistant: 'Assistant', system: 'System', tool: 'Tool' } as const
 const roleLabel = ({ role }: TreeEntry): string => names[role]
 const hasValue = (value: unknown): boolean => value !== null && value !== false && (!Array.isArray(value) || value.length > 0)
-
-/** Formats Unix milliseconds as `2026-05-01 12:30 UTC`. */
-const formatTime = (time: number): string =>
-  Math.abs(time) <= 8.64e15 ? `${new Date(time).toISOString().slice(0, -8).replace('T', ' ')} UTC` : String(time)

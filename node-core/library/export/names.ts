@@ -1,12 +1,11 @@
 /** Readable, cross-platform file names for exports. Pure. */
-import type { ConversationId } from '../../contract/ids.ts'
 
 /** Keeps the full name, with date, id and extension, under 120 characters and 255 bytes. */
 const TITLE = { characters: 80, bytes: 180 } as const
 const ID = 10
 
 /** For example `2026-05-01 Title a1b2c3d4e5`. `time` is in Unix milliseconds. The id prefix disambiguates equal titles. */
-export function fileNameOf(id: ConversationId, title: string | null, time: number | null): string {
+export function fileNameOf(id: string, title: string | null, time: number | null): string {
   return `${dateOf(time) ?? 'undated'} ${safeTitle(title ?? '') || 'Untitled'} ${id.slice(0, ID)}`
 }
 
@@ -31,6 +30,10 @@ export function safeTitle(title: string): string {
 export function dateOf(time: number | null | undefined): string | undefined {
   return time == null || !(Math.abs(time) <= 8.64e15) ? undefined : new Date(time).toISOString().slice(0, -14)
 }
+
+/** Formats Unix milliseconds as `2026-05-01 12:30 UTC`. */
+export const formatTime = (time: number): string =>
+  Math.abs(time) <= 8.64e15 ? `${new Date(time).toISOString().slice(0, -8).replace('T', ' ')} UTC` : String(time)
 
 const extensions: Readonly<Record<string, string>> = {
   'image/png': 'png',

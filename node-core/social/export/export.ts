@@ -9,10 +9,10 @@ import type { shares } from '../../contract/api/social/shares.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
-import { closedPosts } from '../../contract/scope.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { ignoreCorrupt } from '../../library/export/index.ts'
-import type { Feed } from '../feed/index.ts'
+import type { PostExports } from '../feed/index.ts'
+import { postFiles } from './posts.ts'
 
 type SocialHandlers = Handlers<typeof people & typeof circles & typeof shares>
 
@@ -29,7 +29,7 @@ async function all<T>(
   return items
 }
 
-export const socialExport = (api: SocialHandlers, feed: Feed) =>
+export const socialExport = (api: SocialHandlers, posts: PostExports) =>
   async function* ({ account, scope }: ScopedCall, time: number, signal: AbortSignal): AsyncGenerator<ArchiveEntry> {
     const call = { account, signal, caller: 'session', capabilities: ['read'], scope } as const
     const file = (path: string, content: string | Uint8Array): ArchiveEntry => ({
@@ -60,5 +60,12 @@ export const socialExport = (api: SocialHandlers, feed: Feed) =>
       const { link: _, ...share } = decoded(found)
       yield json(`shares/${id}`, share)
     }
-    for await (const { path, content } of feed.exportFiles(account, await closedPosts(scope))) yield file(path, content)
+    yield* postFiles(posts.list(call), {
+      title: 'Your posts, and private posts shared with you',
+      folder: 'social/posts/',
+      attachments: '',
+      withJson: true,
+      time,
+    })
+    yield json('responses', await posts.responses(call))
   }

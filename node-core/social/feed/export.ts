@@ -1,64 +1,105 @@
-/** The feed's part of an export: own and private posts with their threads, and the user's own responses. */
+/** Chooses and reads the posts of an export. An export is a copy, so it obeys the author's "save" permission and uses up no view. */
+import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
+import type { LeftOut } from '../../contract/api/social/post-exports.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Person } from '../../contract/social/person.ts'
-import { textOf } from '../../contract/social/post.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { loggedResponses } from './responses.ts'
-import { isExpired } from './rules.ts'
-import { loggedPosts, type TimelineEntry } from './timeline.ts'
+import { isClosed, isExpired } from './rules.ts'
+import { lists, loggedPosts, type TimelineEntry } from './timeline.ts'
 import type { Views } from './views.ts'
 
-const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value, undefined, 2) })
-/** The text is quoted, and cannot close its quote, so that it cannot pass for another author's section. */
-function section({ name, handle }: Person, time: number, text: string): string {
-  const author = `${name} (@${handle})`.replaceAll(/[\s\p{Cc}]+/gu, ' ').replaceAll('<', '&lt;')
-  const lines = text.replaceAll(/<(?=\/blockquote)/gi, '&lt;').split(/\r\n|[\n\r\u0085\u2028\u2029]/)
-  return `## ${author}, ${new Date(time).toISOString()}\n\n${lines.map((line) => `> ${line}`.trimEnd()).join('\n')}\n`
+const PAGE = 200
+
+/** A post with its whole content, unless `truncated` says that only its excerpt could be read. */
+export type ExportedPost = Omit<FeedItem, 'text'> & { truncated: boolean; thread: Reply[] }
+export interface PostWithFiles {
+  post: ExportedPost
+  /** By the index of the attachment. */
+  files: readonly Uint8Array[]
+}
+export type PostChoice = { leftOut: keyof LeftOut } | { read(): Promise<PostWithFiles> }
+
+export interface PostExports {
+  /** Errors: `not-found`, `forbidden`. */
+  one(call: ScopedCall, id: string): Promise<ExportedPost>
+  /** A circle's posts, or else the account's own and private ones, newest first. Posts outside the scope leave no trace. */
+  list(call: ScopedCall, circle?: string): AsyncIterable<PostChoice>
+  /** The account's own replies and reactions. */
+  responses(call: ScopedCall): Promise<object[]>
 }
 
-export async function* exportPosts(
-  { context: { clock, records }, sharing, people }: FeedDeps,
+export function createPostExports(
+  { context: { clock, records }, sharing, people, timeline }: FeedDeps,
   views: Views,
-  account: Did,
-  closed: ReadonlySet<string>,
-) {
-  async function* filesOf(entry: TimelineEntry) {
-    const { post } = entry
-    if (closed.has(post.id) || closed.has(post.content.quote?.id ?? '')) return
-    if (await people.isBlocked(account, post.author)) return
-    // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.
-    if (post.author !== account && (!post.permissions.save || post.limited || isExpired(post, clock.now()))) return
-    const incomplete = post.truncated || post.limited || post.content.attachments.length > 0
-    const whole = incomplete ? await sharing.open(account, post).catch(unreachable) : undefined
-    const { text: _, ...item } = await views.item(account, entry)
-    const content = whole?.content ?? item.content
-    const thread = await views.replies(account, post.id)
-    const sections = [{ ...item, text: textOf(content) }, ...thread].map(({ author, published, text }) =>
-      section(author, published, text),
-    )
-    yield json(`posts/${post.id}.json`, { ...item, content, truncated: incomplete && !whole, thread })
-    yield { path: `posts/${post.id}.md`, content: sections.join('\n') }
-    for (const [n, bytes] of whole?.files.entries() ?? []) {
-      const extension = /\.[a-z\d]{1,8}$/i.exec(content.attachments[n]?.name ?? '')?.[0] ?? '.bin'
-      yield { path: `posts/${post.id}-${n}${extension}`, content: bytes }
-    }
+  requireSavable: (account: Did, id: string) => Promise<TimelineEntry>,
+): PostExports {
+  async function exclusionOf(account: Did, post: StoredPost): Promise<keyof LeftOut | undefined> {
+    if (post.author === account) return undefined
+    if (await people.isBlocked(account, post.author)) return 'blocked'
+    if (isExpired(post, clock.now())) return 'expired'
+    if (post.limited) return 'limited'
+    return post.permissions.save ? undefined : 'forbidden'
   }
 
-  let cursor: string | undefined
-  do {
-    const { items, next } = await records(account).list(loggedPosts, { cursor })
-    for (const { value } of items) yield* filesOf(value)
-    cursor = next ?? undefined
-  } while (cursor)
+  async function read(account: Did, entry: TimelineEntry): Promise<PostWithFiles> {
+    const { post } = entry
+    const isExcerpt = Boolean(post.truncated || post.limited)
+    const needsPackage = isExcerpt || post.content.attachments.length > 0
+    const whole = needsPackage ? await sharing.open(account, post).catch(unreachable) : undefined
+    const { text: _, ...item } = await views.item(account, entry)
+    // Only the view knows whether the quote may still be shown.
+    const content = { ...(whole ?? item).content, quote: item.content.quote }
+    const thread = await views.replies(account, post.id)
+    return { post: { ...item, content, truncated: needsPackage && !whole, thread }, files: whole?.files ?? [] }
+  }
 
-  const own: object[] = []
-  do {
-    const { items, next } = await records(account).list(loggedResponses, { cursor, limit: 200 })
-    for (const { kind, author, post, revision, body } of items.map(({ value }) => value))
-      if (author === account && kind !== 'removed' && !closed.has(post.id))
-        own.push({ kind, post, time: revision, text: body?.text })
-    cursor = next ?? undefined
-  } while (cursor)
-  yield json('responses.json', own)
+  async function* entriesOf(account: Did, circle: string | undefined): AsyncGenerator<TimelineEntry> {
+    let cursor: string | undefined
+    do {
+      if (circle === undefined) {
+        const { items, next } = await records(account).list(loggedPosts, { cursor })
+        yield* items.map(({ value }) => value)
+        cursor = next ?? undefined
+      } else {
+        const rows = await timeline.scan(account, lists.circle(circle), cursor, PAGE)
+        yield* rows.flatMap(({ entry }) => entry ?? [])
+        cursor = rows.at(-1)?.next ?? undefined
+      }
+    } while (cursor)
+  }
+
+  return {
+    async one({ account, scope }, id) {
+      const stored = await timeline.find(account, id)
+      if (!stored || isClosed(stored, await closedPosts(scope))) throw new VivimError('not-found', 'There is no such post.')
+      const entry = await requireSavable(account, id)
+      if (await exclusionOf(account, entry.post)) throw new VivimError('forbidden', 'A post with a view limit cannot be saved.')
+      return (await read(account, entry)).post
+    },
+    async *list({ account, scope }, circle) {
+      for await (const entry of entriesOf(account, circle)) {
+        if (isClosed(entry.post, await closedPosts(scope))) continue
+        const leftOut = await exclusionOf(account, entry.post)
+        yield leftOut ? { leftOut } : { read: () => read(account, entry) }
+      }
+    },
+    async responses({ account, scope }) {
+      const closed = await closedPosts(scope)
+      const own: object[] = []
+      let cursor: string | undefined
+      do {
+        const { items, next } = await records(account).list(loggedResponses, { cursor, limit: PAGE })
+        for (const { kind, author, post, revision, body } of items.map(({ value }) => value))
+          if (author === account && kind !== 'removed' && !closed.has(post.id))
+            own.push({ kind, post, time: revision, text: body?.text })
+        cursor = next ?? undefined
+      } while (cursor)
+      return own
+    },
+  }
 }

@@ -5,6 +5,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import type { PostSource } from '../search/index.ts'
+import type { PostExports } from './export.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
 export interface PostListener {
@@ -81,6 +82,5 @@ export interface Feed {
   onPost(listener: PostListener): void
   /** Removes the posts and responses of a Fediverse account that was deleted. */
   forget(account: Did, actor: string): Promise<void>
-  /** The account's own and private posts, and its responses, as files for an export. */
-  exportFiles(account: Did, closed: ReadonlySet<string>): AsyncIterable<{ path: string; content: string | Uint8Array }>
+  readonly exports: PostExports
 }

@@ -1,12 +1,14 @@
-import { Bell, BellOff, Flag, Link2, Pin, PinOff, SquarePen, Trash2, Undo2, Volume2, VolumeX } from 'lucide-react'
+import { Bell, BellOff, Download, Flag, Link2, Pin, PinOff, SquarePen, Trash2, Undo2, Volume2, VolumeX } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
 import { type FeedItem, feed, MAX_PINS, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
+import { postExports } from '../../../node-core/contract/api/social/post-exports.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { isFediverse } from '../../../node-core/contract/social/actor-kind.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import type { Call } from '../../client.ts'
@@ -16,10 +18,12 @@ import { useStatus } from '../../queries/status.ts'
 import { useWrite } from '../../queries/write.ts'
 import { copyText } from '../copy-text.ts'
 import { ErrorSubject, InputError } from '../errors.ts'
+import { fileName } from '../format/file-name.ts'
 import { ActionMenu } from '../overlays/action-menu.tsx'
 import { Confirm } from '../overlays/confirm.tsx'
 import type { Action as MenuItem } from '../overlays/popup-menu.tsx'
 import { useToast } from '../overlays/toasts.tsx'
+import { saveFile } from '../save-file.ts'
 import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
@@ -81,6 +85,16 @@ function Menu({ post }: { post: FeedItem }) {
       },
     },
   )
+  const { download } = useClient()
+  const saveMarkdown = useWrite(
+    () =>
+      saveFile(
+        fileName(post.content.title || author.name, 'md', id),
+        (signal) => download(postExports['export.post'], { post: id }, signal),
+        new AbortController(),
+      ),
+    { reload: false },
+  )
   const pin = (call: Call) =>
     call(feed[post.pinned ? 'feed.unpin' : 'feed.pin'], { id }).catch((error: unknown) => {
       throw isVivimError(error, 'too-large') ? new InputError(text('circles.pin.full', { count: MAX_PINS })) : error
@@ -100,9 +114,11 @@ function Menu({ post }: { post: FeedItem }) {
 
   const { name } = author
   const isKept = !own && audience !== 'public' && !isFediverse(author.id)
+  const maySave = own || (post.permissions.save && !post.limited)
   const groups: (MenuItem | false)[][] = [
     [
       { name: text('reader.link'), icon: Link2, act: () => void copyLink.run() },
+      maySave && { name: text('reader.markdown'), icon: Download, act: () => void saveMarkdown.run() },
       mayAct &&
         own && {
           name: text('social.shares.edit'),

@@ -25,6 +25,7 @@ import { useWrite, type Write } from '../../queries/write.ts'
 import own from './circle.module.css'
 import { CirclePosts } from './circle-posts.tsx'
 import { EndingQuestion, MemberQuestion } from './effects.tsx'
+import { ExportButton } from './export.tsx'
 import { InviteButton } from './invite.tsx'
 
 const MAX_FACES = 5
@@ -95,6 +96,7 @@ function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opens
             <Avatar key={person.id} person={person} size="small" />
           ))}
         </span>
+        <ExportButton circle={circle} />
       </div>
       <WaitingForOwner circle={circle} />
       <Tabs<typeof tab>

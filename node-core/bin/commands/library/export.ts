@@ -1,4 +1,4 @@
-/** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
+/** `vivim export`: writes all or filtered conversations, or a circle's posts, to an unencrypted ZIP. */
 
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
@@ -7,6 +7,7 @@ import type { Writable } from 'node:stream'
 import { writeFlushed } from '../../../adapters/durable-file.ts'
 import { rename } from '../../../adapters/rename.ts'
 import { api } from '../../../contract/api/index.ts'
+import { describeLeftOut } from '../../../contract/api/social/post-exports.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
@@ -15,6 +16,7 @@ import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { bytes } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
 import type { Progress } from '../../cli/progress.ts'
+import { findCircle } from '../../cli/social.ts'
 import { validators } from '../../cli/values/validators.ts'
 import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
 
@@ -36,10 +38,17 @@ export const exportCommand = command({
       takes: validators.conversation,
       summary: 'only this conversation',
     },
+    'circle': {
+      type: 'string',
+      value: 'CIRCLE',
+      takes: validators.name,
+      summary: 'exports this circle’s posts instead, as Markdown',
+    },
   },
   examples: [
     ['export everything.zip', 'the whole library'],
     ['export work.zip --project Work', 'only matching conversations'],
+    ['export family.zip --circle Family', 'a circle’s posts with their replies'],
     ['export - | ssh server "cat > everything.zip"', 'into a pipe'],
   ],
   more: 'The file is not encrypted: anyone who has it can read it. For an encrypted copy, use “vivim backup”.',
@@ -49,25 +58,32 @@ export const exportCommand = command({
       ...filtersOf(values),
       ...nonEmptyLists({ conversation: values.conversation }),
     })
+    if (values.circle !== undefined && Object.values(input).some((value) => value !== undefined))
+      throw new VivimError('bad-request', '--circle exports posts, so it cannot be combined with a choice of conversations.')
     const piped = file === '-'
     const path = resolve(file)
     if (piped && terminal.shown) throw new VivimError('bad-request', 'Cannot write a ZIP to a terminal; name a file.')
     if (!piped) await refuseExisting(path)
     await using node = await connect()
-    const { incomplete } = (await node.call('status.get', {}, signal)).account
-    const download = await node.download('export.get', input, signal)
+    const circle = values.circle === undefined ? undefined : await findCircle(node, values.circle, signal)
+    const counts = circle === undefined ? undefined : await node.call('export.count-circle', { circle }, signal)
+    const incomplete = !circle && (await node.call('status.get', {}, signal)).account.incomplete
+    const download = await (circle
+      ? node.download('export.circle', { circle }, signal)
+      : node.download('export.get', input, signal))
     const progress = terminal.progress()
     try {
       const seen = counting(download.bytes, download.size, progress)
       const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
       progress.end()
       if (incomplete) terminal.say(incompleteWarning)
+      for (const line of counts ? describeLeftOut(counts.leftOut) : []) terminal.say(`Left out: ${line}.`)
       await warnOfWaitingChanges(context, node)
       const damage = await knownDamage(node, signal)
       if (damage) terminal.say(leftOutWarning('export', damage))
       if (piped) return 0
       terminal.report(
-        { path, bytes: size, incomplete, damaged: damage?.items },
+        { path, bytes: size, incomplete, damaged: damage?.items, ...counts },
         `Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`,
       )
       return 0

@@ -1,0 +1,104 @@
+/** Exports one post or a circle's posts. The export of a whole account uses `postFiles` too. */
+import { Readable } from 'node:stream'
+import type { ArchiveEntry } from '../../base/exporter.ts'
+import { describeLeftOut, type LeftOut, type postExports } from '../../contract/api/social/post-exports.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { archiveOf, dateOf, fileNameOf, inline, readableText, safeTitle } from '../../library/export/index.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { ExportedPost, PostChoice, PostExports } from '../feed/index.ts'
+import { linkTo, nameOf, postMarkdown, titleOf } from './post-markdown.ts'
+
+interface Layout {
+  /** The heading of the list of posts. */
+  title: string
+  /** Where the Markdown files go: empty, or a path that ends with a slash. */
+  folder: string
+  /** Where the attachments go, from `folder`. */
+  attachments: string
+  /** Adds each post as `ID.json`. */
+  withJson: boolean
+  time: number
+}
+
+const noneLeftOut = (): LeftOut => ({ forbidden: 0, limited: 0, expired: 0, blocked: 0 })
+const markdownName = (post: ExportedPost): string => `${fileNameOf(post.id, titleOf(post), post.published)}.md`
+const markdownBytes = (markdown: string): AsyncIterable<Uint8Array> => readableText([markdown])
+
+/** Each post's files, and then `README.md`, which lists the posts and counts those that were left out. */
+export async function* postFiles(posts: AsyncIterable<PostChoice>, layout: Layout): AsyncGenerator<ArchiveEntry> {
+  const { folder, time } = layout
+  const listed: string[] = []
+  const leftOut = noneLeftOut()
+  for await (const choice of posts) {
+    if ('leftOut' in choice) {
+      leftOut[choice.leftOut]++
+      continue
+    }
+    const { post, files } = await choice.read()
+    const paths = files.map((_, n) => {
+      const extension = /\.[a-z\d]{1,8}$/i.exec(post.content.attachments[n]?.name ?? '')?.[0] ?? '.bin'
+      return `${layout.attachments}${post.id}-${n}${extension}`
+    })
+    const name = markdownName(post)
+    yield { path: folder + name, time, compress: true, content: markdownBytes(postMarkdown(post, (n) => paths[n])) }
+    if (layout.withJson) {
+      const content = Readable.from([Buffer.from(JSON.stringify(post, undefined, 2))])
+      yield { path: `${folder}${post.id}.json`, time, compress: true, content }
+    }
+    for (const [n, bytes] of files.entries())
+      yield { path: folder + paths[n], time, compress: false, content: Readable.from([bytes]) }
+    const facts = [dateOf(post.published), linkTo(titleOf(post), name), nameOf(post.author), post.truncated && 'incomplete']
+    listed.push(`- ${facts.filter(Boolean).join(' · ')}`)
+  }
+  const omitted = describeLeftOut(leftOut).map((line) => `- ${line}`)
+  const readme = [
+    `# ${inline(layout.title)}`,
+    `Exported from VIVIM on ${dateOf(time)}. These files are not encrypted.`,
+    ...(omitted.length > 0 ? ['## Left out', omitted.join('\n')] : []),
+    `## Posts (${listed.length})`,
+    listed.join('\n'),
+  ]
+  yield { path: `${folder}README.md`, time, compress: true, content: markdownBytes(`${readme.join('\n\n').trimEnd()}\n`) }
+}
+
+export function postExportHandlers(
+  posts: PostExports,
+  circleName: (account: Did, circle: string) => Promise<string | undefined>,
+  clock: Clock,
+): Handlers<typeof postExports> {
+  async function requireCircle(account: Did, circle: string): Promise<string> {
+    const name = await circleName(account, circle)
+    if (name === undefined) throw new VivimError('not-found', 'You are in no such circle.')
+    return name
+  }
+  return {
+    async 'export.post'({ post: id }, call) {
+      const post = await posts.one(call, id)
+      return {
+        mediaType: 'text/markdown; charset=utf-8',
+        filename: markdownName(post),
+        open: () => markdownBytes(postMarkdown(post)),
+      }
+    },
+    async 'export.circle'({ circle }, call) {
+      const title = await requireCircle(call.account, circle)
+      const layout = { title, folder: '', attachments: 'files/', withJson: false, time: clock.now() }
+      return {
+        mediaType: 'application/zip',
+        filename: `${dateOf(layout.time)} ${safeTitle(title) || 'Circle'}.zip`,
+        open: (_, signal) => archiveOf(postFiles(posts.list(call, circle), layout), signal),
+      }
+    },
+    async 'export.count-circle'({ circle }, call) {
+      await requireCircle(call.account, circle)
+      const counts = { posts: 0, leftOut: noneLeftOut() }
+      for await (const choice of posts.list(call, circle)) {
+        if ('leftOut' in choice) counts.leftOut[choice.leftOut]++
+        else counts.posts++
+      }
+      return counts
+    },
+  }
+}
