@@ -69,6 +69,13 @@ it('keeps a circle’s members and a phone from learning of each other', async (
     'To Bea',
   ])
 
+  for (const one of [beas?.id ?? '', answer.id]) {
+    await expect(ada.call('feed.pin-reply', { id: one })).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(ada.call('feed.edit-reply', { id: one, text: 'Changed' })).rejects.toMatchObject({ code: 'forbidden' })
+  }
+  const offered = (await ada.call('feed.thread', { id })).replies.filter(({ editable, pinnable }) => editable || pinnable)
+  expect(offered.map(({ text }) => text)).toEqual(['Bo’s reply', 'To Bo', 'To all'])
+
   await ada.call('circles.remove', { circle, who: friend })
   await phone.loses('For the family')
 })

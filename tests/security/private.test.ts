@@ -147,6 +147,9 @@ describe('for a token, a private project', () => {
       ['feed.thread', { id: hidden.reply }],
       ['feed.like', { id: hidden.reply }],
       ['export.post', { post: hidden.post }],
+      ['feed.pin-reply', { id: hidden.reply }],
+      ['feed.unpin-reply', { id: hidden.reply }],
+      ['feed.edit-reply', { id: hidden.reply, text: 'Changed' }],
       ['feed.save', { id: hidden.post }],
     ]
     for (const [name, input] of calls) expect.soft((await ask(name, input)).status, name).toBe(404)

@@ -124,6 +124,24 @@ describe('outgoing activities', () => {
     expect(await next(server, 'Flag')).toMatchObject({ object: [bob.id, note.id], content: 'Spam' })
   })
 
+  it.each([
+    ['public', {}],
+    ['followers-only', { to: [bob.document.followers] }],
+  ])('sends an Update with the same audience for each edit of a reply to a %s post', async (name, audience) => {
+    await send(bob, 'Create', bob.note(`To edit, ${name}`, audience))
+    const { id } = await alice.call('feed.reply', { id: (await itemWith(alice, `To edit, ${name}`)).id, text: 'First' })
+    const { object } = await next(server, 'Create')
+    for (const text of ['Second', 'Third']) {
+      await alice.call('feed.edit-reply', { id, text })
+      expect(await next(server, 'Update')).toMatchObject({
+        to: object.to,
+        object: { id: object.id, to: object.to, content: expect.stringContaining(text), updated: expect.any(String) },
+      })
+    }
+    await alice.call('feed.delete-reply', { id })
+    expect((await next(server, 'Delete')).object.id).toBe(object.id)
+  })
+
   it('addresses a reply to a followers-only post to that post’s author alone, and answers 404 at the reply’s URL', async () => {
     await send(bob, 'Create', bob.note('Followers only', { to: [bob.document.followers] }))
     const { id, permissions } = await itemWith(alice, 'Followers only')

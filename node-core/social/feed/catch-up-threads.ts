@@ -1,6 +1,6 @@
 /**
- * When contacts catch up, the author of a private post supplies the replies and deletions that it relays to the audience. Only
- * the latest are compared, because a ledger would need a row for each reply and reader. Older ones come when a thread is opened.
+ * When contacts catch up, the author of a private post supplies the replies, deletions and pins that it relays to the audience.
+ * Only the latest are compared, because a ledger would need a row for each reply and reader. Older ones come when a thread is opened.
  */
 
 import { setImmediate } from 'node:timers/promises'
@@ -9,20 +9,24 @@ import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { FeedDeps } from './deps.ts'
 import { threadMessage } from './messages.ts'
+import { outcomeUpdate } from './outcome.ts'
 import type { Posts } from './posts.ts'
 import { removedCopies } from './removed-copies.ts'
-import { isReply, loggedResponses } from './responses.ts'
-import { isShareable, type Threads } from './threads.ts'
+import { isReply, isShareable, loggedResponses } from './responses.ts'
+import type { Threads } from './threads.ts'
 
 /** How many of the account's latest replies and reactions are compared. */
 const LATEST = 1000
 const ROWS_PER_STEP = 200
 const ID_LENGTH = 12
 
+const revisions = z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST)
 /** The replies under the recipient's posts, as the end of the id and the revision. The list is complete from revision `from` on. */
 const holdings = z.object({
   from: time,
-  replies: z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST),
+  replies: revisions,
+  /** The pins, by their post. A node that omits this list keeps no pins, and would be sent them with every answer. */
+  outcomes: revisions.optional(),
   /** The posts whose copy was removed. Their replies would otherwise be sent with every answer. */
   unwanted: z.array(z.string().max(ID_LENGTH)).max(LATEST).optional(),
 })
@@ -37,8 +41,8 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
       for (const [index, { open }] of rows.entries()) {
         if (index % ROWS_PER_STEP === ROWS_PER_STEP - 1) await setImmediate()
         const one = open()?.value
-        if (one?.kind === 'reply' || one?.kind === 'removed')
-          replies.push({ id: one.id, post: one.post, revision: one.revision, isRemoved: one.kind === 'removed' })
+        if (one && one.kind !== 'like' && one.kind !== 'reshare')
+          replies.push({ id: one.id, post: one.post, revision: one.revision, kind: one.kind })
       }
       return { from: more ? (rows.at(-1)?.sort ?? 0) : 0, byAuthor: Map.groupBy(replies, ({ post }) => post.author) }
     })
@@ -48,17 +52,23 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
     followsItems: true,
     holdings,
     part: threadMessage.schema,
-    nothing: { from: 0, replies: [] },
+    nothing: { from: 0, replies: [], outcomes: [] },
     async holds({ account, peer }) {
       const { from, byAuthor } = await latest(account)
-      const replies = (byAuthor.get(peer) ?? []).map(({ id, revision }): [string, number] => [id.slice(-ID_LENGTH), revision])
+      const listed = (arePins: boolean): [string, number][] =>
+        (byAuthor.get(peer) ?? [])
+          .filter(({ kind }) => (kind === 'outcome') === arePins)
+          .map(({ id, revision }) => [id.slice(-ID_LENGTH), revision])
+      const held = { from, replies: listed(false), outcomes: listed(true) }
       const { items } = await context.records(account).list(removedCopies, { group: peer, limit: LATEST })
-      return { from, replies, ...(items.length > 0 && { unwanted: items.map(({ key }) => key.slice(-ID_LENGTH)) }) }
+      return { ...held, ...(items.length > 0 && { unwanted: items.map(({ key }) => key.slice(-ID_LENGTH)) }) }
     },
     async *supply({ account, peer }, theirs) {
-      const known = new Map(theirs.replies)
+      const known = new Map([...theirs.replies, ...(theirs.outcomes ?? [])])
       const missing = ((await latest(account)).byAuthor.get(account) ?? []).filter(
-        ({ id, revision, isRemoved }) => revision > (known.get(id.slice(-ID_LENGTH)) ?? (isRemoved ? Infinity : theirs.from)),
+        ({ id, revision, kind }) =>
+          (kind !== 'outcome' || theirs.outcomes) &&
+          revision > (known.get(id.slice(-ID_LENGTH)) ?? (kind === 'removed' ? Infinity : theirs.from)),
       )
       for (const [id, changes] of Map.groupBy(missing.reverse(), ({ post }) => post.id)) {
         if (theirs.unwanted?.includes(id.slice(-ID_LENGTH))) continue
@@ -69,7 +79,9 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
         const update = { post: id, replies: [], deleted: [], ...(await responses.reactions(account, id)) }
         for (const change of changes) {
           const reply = await responses.get(account, change.id)
-          if (change.isRemoved) yield { ...update, deleted: [change.id] }
+          const pin = change.kind === 'outcome' && (await outcomeUpdate(deps, account, post))
+          if (pin) yield { ...update, ...pin }
+          else if (change.kind === 'removed') yield { ...update, deleted: [change.id] }
           else if (isReply(reply) && reply.proof && isShareable(post, reply) && !(await people.isBlocked(account, reply.author)))
             yield { ...update, replies: [{ proof: reply.proof }] }
         }

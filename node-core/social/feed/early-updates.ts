@@ -35,7 +35,7 @@ export function createEarlyUpdates(context: ContextWith<'clock' | 'random' | 'st
   })
   return {
     async keep(account, from, update) {
-      if (update.replies.length + update.deleted.length > 0)
+      if (update.replies.length + update.deleted.length > 0 || update.outcome)
         await cache.put(account, hexOf(context.random(16)), { from, update, time: context.clock.now() })
     },
     list: async (account, post) => (await cache.list(account, { group: post, limit: LIMITS.items })).items.reverse(),

@@ -21,6 +21,7 @@ import { createPostExports } from './export.ts'
 import { repairTags } from './outdated-tags.ts'
 import { createPages } from './pages.ts'
 import { publicQuotation } from './passages.ts'
+import { createPinning } from './pin-reply.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
 import { readersOf } from './readers.ts'
@@ -57,6 +58,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   const threads = createThreads(deps, posts)
   const replies = createReplies(deps, posts, threads)
   const reactions = createReactions(deps, posts, threads)
+  const pinning = createPinning(deps, posts, threads)
   const fetchRecent = createRecent(deps, posts)
   reconcileReplies(deps, posts, threads)
   catchUpThreads(deps, posts, threads)
@@ -284,6 +286,13 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
             await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key, written),
           ),
       ),
+      'feed.edit-reply': ifOpen(
+        async ({ id, text }, { account }) => await views.reply(account, await replies.edit(account, id, text)),
+      ),
+      'feed.pin-reply': ifOpen(
+        async ({ id, text }, { account }) => await views.reply(account, await pinning.pin(account, id, text)),
+      ),
+      'feed.unpin-reply': ifOpen(async ({ id }, { account }) => await views.reply(account, await pinning.unpin(account, id))),
       'feed.readers': ifOpen(async ({ id }, { account }) => ({
         items: await readersOf(deps, account, (await posts.require(account, id, 'view')).post),
         next: null,

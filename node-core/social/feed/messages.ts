@@ -32,6 +32,8 @@ export const replyBody = z.object({
   /** Public, but kept off public timelines. */
   unlisted: z.boolean().optional(),
   passage: anchor.optional(),
+  /** When its writer last changed the text. */
+  edited: time.optional(),
 })
 export type ReplyBody = z.output<typeof replyBody>
 
@@ -101,6 +103,12 @@ export const reshareMessage = defineMessage(
   underPost,
 )
 
+/** A reply's id, and the SHA-256 of its text in hex. */
+export const pinnedReply = z.object({ id: postId, hash: z.string().length(64) })
+/** The reply that the post's author has pinned as its outcome, or null once the pin has ended. The latest `time` wins. */
+const outcome = z.object({ time, reply: pinnedReply.nullable() })
+export type Outcome = z.output<typeof outcome>
+
 const relayedReply = z.union([z.object({ proof: signedBytes }), z.object({ from: actorId, time, body: replyBody })])
 const threadUpdate = z.object({
   post: postId,
@@ -108,9 +116,10 @@ const threadUpdate = z.object({
   deleted: z.array(postId).max(MAX_THREAD_REPLIES),
   likes: count,
   reshares: count,
+  outcome: outcome.optional(),
 })
 export type ThreadUpdate = z.output<typeof threadUpdate>
-/** From a post's author to the VIVIM accounts in its audience: new and deleted replies, and the counts. @since 0.1.0 */
+/** From a post's author to the VIVIM accounts in its audience: new and deleted replies, the outcome and the counts. @since 0.1.0 */
 export const threadMessage = defineMessage('feed.thread', 'group', threadUpdate, { stream: ({ post }) => post })
 /**
  * Asks the author for missing replies. `have` holds ids and revisions. The answer is null if the asker may not view the post.

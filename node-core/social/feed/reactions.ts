@@ -14,6 +14,7 @@ import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
 import { isReply, type ReactionKind, reactionId, type StoredReply } from './responses.ts'
 import { groupOf, refOf, summaryOf } from './rules.ts'
+import { noticeTextOf } from './thread-notices.ts'
 import type { Threads } from './threads.ts'
 
 const REACTIONS_PER_SENDER_AND_HOUR = 300
@@ -116,7 +117,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         subject: post.id,
         circle: post.circle,
         key: reply.id,
-        text: reply.body.warning || reply.body.text,
+        text: noticeTextOf(reply),
         written: time,
       } as const
       await notifications[active ? 'notify' : 'retract'](account, notice)

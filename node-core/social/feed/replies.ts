@@ -1,9 +1,10 @@
-/** Writes, receives and deletes replies. */
+/** Writes, edits, receives and deletes replies. */
 
 import type { RecordBatch } from '../../base/records/index.ts'
 import { relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { mentionsIn } from '../../contract/social/post-text.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
@@ -16,8 +17,8 @@ import { createMemberReplies } from './member-replies.ts'
 import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from './messages.ts'
 import { anchorOf, quotationFrom } from './passages.ts'
 import type { Posts } from './posts.ts'
-import { fediverseHolders, recipientsOf } from './reply-copies.ts'
-import { isPhoneThread, isReply, loggedResponses, type Response, type StoredReply } from './responses.ts'
+import { fediverseHolders, messagesOf, recipientsOf } from './reply-copies.ts'
+import { isEditable, isPhoneThread, isReply, loggedResponses, type Response, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
 import { noteReply, replyOf, type Threads } from './threads.ts'
 import type { Decision } from './types.ts'
@@ -99,25 +100,49 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       const concurrent = retryKey && (await writtenBefore(account, key))
       if (concurrent) return concurrent
       await posts.require(account, post.id, 'comment')
-      await storeAndSend(account, post, reply, to, card)
+      await storeAndSend(account, post, reply, to, { card })
       return reply
     })
   }
 
-  /** The caller holds the post's lock. */
+  /** Changes only the text. The reply keeps its place, its passage and its mentions, so an edit reaches nobody new. */
+  async function edit(account: Did, id: string, given: string): Promise<StoredReply> {
+    const text = given.toWellFormed()
+    return await withPost(account, (await responses.requireReply(account, id)).post.id, async () => {
+      const before = await responses.requireReply(account, id)
+      if (before.author !== account) throw new VivimError('forbidden', 'Only the writer of a reply can edit it.')
+      const { post } = await posts.require(account, before.post.id, 'comment')
+      if (!isEditable(post, before))
+        throw new VivimError('forbidden', 'An edit would not reach this reply’s readers. Delete it and write a new one.')
+      if (text === before.body.text) return before
+      const revision = Math.max(clock.now(), before.revision + 1)
+      const body = { ...before.body, text, edited: revision }
+      const { queued, relayed: _, firstQueued = before.body.edited ? undefined : queued, ...kept } = before
+      const proof = await delivery.sign(account, replyStatement, body, revision)
+      const reply = { ...kept, revision, body, proof, ...(firstQueued && { firstQueued }) }
+      const to = new Set([...(await recipientsOf(deps, account, body)), ...(await fediverseHolders(deps, account, before))])
+      const superseded = queued === firstQueued ? undefined : queued
+      const recipients = [...to].filter((who) => !isPhoneFriend(who))
+      await storeAndSend(account, post, reply, recipients, { superseded })
+      return await responses.requireReply(account, id)
+    })
+  }
+
+  /** The caller holds the post's lock. `superseded` is the message with an earlier edit, which need not be sent any more. */
   async function storeAndSend(
     account: Did,
     post: StoredPost,
     reply: StoredReply,
     to: readonly string[],
-    card?: Uint8Array,
+    { card, superseded }: { card?: Uint8Array | undefined; superseded?: string | undefined } = {},
   ): Promise<void> {
     const { body, proof } = reply
     const tellMembers = await toMembers(account, post, reply, 'add')
     const ofAuthor = (who: string): string | null => (who === post.author && post.circle ? post.circle.id : null)
     const group = post.author === account ? await deps.sharing.groupsOf(account, post.id) : ofAuthor
-    await threads.add(account, post, reply, (batch) => {
+    await threads.add(account, post, reply, async (batch) => {
       tellMembers(batch)
+      if (superseded) await delivery.cancel(batch, superseded)
       if (to.length === 0) return
       const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to, { group })
       batch.put(loggedResponses, reply.id, { ...reply, queued, ...(isPhoneThread(reply) && { unverified: null }) })
@@ -196,8 +221,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   )
 
   async function remove(account: Did, id: string): Promise<void> {
-    const reply = await responses.get(account, id)
-    if (!isReply(reply)) throw new VivimError('not-found', 'There is no such reply.')
+    const reply = await responses.requireReply(account, id)
     if (reply.author !== account && reply.post.author !== account)
       throw new VivimError('forbidden', 'Only the writer of a reply or the author of the post can delete it.')
     const to =
@@ -209,7 +233,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const send = async (batch: RecordBatch): Promise<void> => {
       tellMembers(batch)
       // The deletion overtakes a copy that is being refused, which must not arrive after it.
-      if (reply.queued) await delivery.cancel(batch, reply.queued)
+      for (const message of messagesOf(reply)) await delivery.cancel(batch, message)
       if (to.length > 0) delivery.send(batch, account, replyDeleteMessage, { post: reply.post, key: reply.body.key }, to)
     }
     await withPost(account, reply.post.id, async () => {
@@ -240,5 +264,5 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     return isKnown
   }
 
-  return { decide, write, remove, removeOwn, signing, withdrawn }
+  return { decide, write, edit, remove, removeOwn, signing, withdrawn }
 }

@@ -27,9 +27,14 @@ export async function recipientsOf(
   return [...new Set([...to, ...followers])].filter((id) => id !== account)
 }
 
+/** The messages in the outbox that carry an own reply or its edit. */
+export const messagesOf = ({ firstQueued, queued }: StoredReply): string[] => [firstQueued ?? [], queued ?? []].flat()
+
 /** The Fediverse accounts that were sent a reply, even if they no longer follow, or that may have fetched it with its thread. */
-export async function fediverseHolders(deps: FeedDeps, account: Did, { body, queued }: StoredReply): Promise<string[]> {
-  const sent = queued ? (await deps.delivery.recipients(account, [queued])).states.keys() : []
+export async function fediverseHolders(deps: FeedDeps, account: Did, reply: StoredReply): Promise<string[]> {
+  const { body } = reply
+  const messages = messagesOf(reply)
+  const sent = messages.length > 0 ? (await deps.delivery.recipients(account, messages)).states.keys() : []
   const readers = body.public && body.post.author === account ? await deps.sharing.readersOf(account, body.post.id) : []
   return [...new Set([...(await recipientsOf(deps, account, body)), ...sent, ...readers])].filter((id) => !isDid(id))
 }
@@ -54,7 +59,7 @@ export async function correctCopies(
     await withAllowance('protective', () =>
       records.update(async (batch) => {
         if (!isWithdrawn) return void deps.delivery.send(batch, account, replyUpdateMessage, body, to)
-        if (reply.queued) await deps.delivery.cancel(batch, reply.queued, to)
+        for (const message of messagesOf(reply)) await deps.delivery.cancel(batch, message, to)
         deps.delivery.send(batch, account, replyDeleteMessage, { post: body.post, key: body.key }, to)
       }),
     )

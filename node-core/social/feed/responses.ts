@@ -1,4 +1,4 @@
-/** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
+/** Stores replies, likes, reshares and pins: as records if they are the user's, private or from a friend, and otherwise in the cache. */
 
 import { z } from 'zod'
 import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
@@ -7,17 +7,18 @@ import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, highest, lastWriter, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import { type FeedItem, replyApproval } from '../../contract/api/social/feed.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
-import { MAX_THREAD_REPLIES, postRef, type ReplyBody, remoteFacts, replyBody, signedBytes } from './messages.ts'
+import { MAX_THREAD_REPLIES, pinnedReply, postRef, type ReplyBody, remoteFacts, replyBody, signedBytes } from './messages.ts'
 
 const response = z.object({
   id: z.string(),
   /** A removed response stays as a tombstone, so that a late copy cannot bring it back. */
-  kind: z.enum(['reply', 'like', 'reshare', 'removed']),
+  kind: z.enum(['reply', 'like', 'reshare', 'outcome', 'removed']),
   post: postRef,
   author: z.string(),
   revision: time,
@@ -30,12 +31,16 @@ const response = z.object({
   unverified: z.boolean().nullish(),
   /** For an own reply: its message in the outbox. */
   queued: z.string().optional(),
+  /** For an own reply that was edited: the message that first carried it. */
+  firstQueued: z.string().optional(),
   /** For an own reply to an own post: the message that takes it to the post's audience. */
   relayed: z.string().optional(),
   remote: remoteFacts.optional(),
   /** For an own reply to a Fediverse account: their decision, and the URL at which other servers can check an approval. */
   approval: replyApproval.optional(),
   approvedBy: z.string().optional(),
+  /** For an outcome, until its pin ends. */
+  pinned: pinnedReply.optional(),
 })
 export type Response = z.output<typeof response>
 export type StoredReply = Response & { body: ReplyBody }
@@ -66,11 +71,25 @@ export const mutedThreads = defineCollection({
 })
 
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`
+export const outcomeId = (post: string): string => `outcome ${post}`
 export const isReply = (stored: Response | undefined): stored is StoredReply => stored?.body !== undefined
 
 /** A response by a friend on Delta Chat, or an answer to one. Nobody else may learn of it. */
 export const isPhoneThread = ({ author, body }: Pick<Response, 'author' | 'body'>): boolean =>
   isPhoneFriend(author) || isPhoneFriend(body?.parent?.author)
+
+/** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
+export const isShareable = (
+  post: StoredPost,
+  { author, body }: { author: string; body: Pick<ReplyBody, 'public' | 'parent'> },
+): boolean => body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
+
+/** Whether an edit of an own reply would reach those who have the reply, and nobody who has lost it. */
+export function isEditable(post: StoredPost, reply: StoredReply): boolean {
+  if (isPhoneThread(reply) || reply.approval === 'rejected') return false
+  const { parent = reply.post, public: isPublic } = reply.body
+  return isPublic ? post.audience === 'public' : post.audience !== 'public' || !isDid(parent.author)
+}
 
 export const unlessEmpty = async <T>(isEmpty: Promise<boolean>, read: () => Promise<T[]>): Promise<T[]> =>
   (await isEmpty) ? [] : await read()
@@ -131,6 +150,9 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     }))
   }
 
+  const get = async (account: Did, id: string): Promise<Response | undefined> =>
+    (await records(account).get(loggedResponses, id)) ?? (await cache.get(account, id))
+
   return {
     totals,
     countsOf,
@@ -150,7 +172,23 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
       const hidden = logged.filter(({ value }) => isPhoneThread(value)).length
       return { likes: likes - hidden, reshares: await count(account, post, 'reshare') }
     },
-    get: async (account: Did, id: string) => (await records(account).get(loggedResponses, id)) ?? (await cache.get(account, id)),
+    get,
+    /** Error: `not-found`. */
+    async requireReply(account: Did, id: string): Promise<StoredReply> {
+      const reply = await get(account, id)
+      if (!isReply(reply)) throw new VivimError('not-found', 'There is no such reply.')
+      return reply
+    },
+    /** The pin of each post, in a fixed number of queries. */
+    async pinsOf(account: Did, posts: readonly string[]): Promise<(Response | undefined)[]> {
+      if (posts.length === 0) return []
+      const ids = posts.map(outcomeId)
+      const [logged, cached] = await Promise.all([
+        records(account).getMany(loggedResponses, ids),
+        unlessEmpty(cache.isEmpty(account), () => cache.getMany(account, ids)),
+      ])
+      return ids.map((_, n) => logged[n] ?? cached[n])
+    },
     byUrl: async (account: Did, url: string) => (await cache.list(account, { group: `url ${url}`, limit: 1 })).items[0],
     hasReacted: async (account: Did, kind: ReactionKind, post: string): Promise<boolean> =>
       (await records(account).get(loggedResponses, reactionId(kind, post, account)))?.kind === kind &&

@@ -3,8 +3,12 @@ import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
 import type { FeedDeps } from './deps.ts'
+import type { ReplyBody } from './messages.ts'
+import { isNamedBy } from './outcome.ts'
 import { loggedResponses, postOfGroup, type ResponseCounts, type StoredReply, unlessEmpty } from './responses.ts'
 import { savedPosts } from './save.ts'
+
+type Excerpt = Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string }
 
 export interface PostStats extends ResponseCounts {
   /** The user may have deleted this copy since. */
@@ -12,7 +16,9 @@ export interface PostStats extends ResponseCounts {
   /** How many replies each person wrote, because those of muted and blocked people do not count. */
   repliers: ReadonlyMap<string, number>
   /** The last few replies, newest first, because the writer of the latest may be muted. */
-  latest: (Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string })[]
+  latest: Excerpt[]
+  /** The signed reply that the post's pin names. `body` has what decides whether the post's present audience may see it. */
+  outcome: (Excerpt & { body: Pick<ReplyBody, 'public' | 'parent'> }) | undefined
 }
 
 const LATEST_REPLIES = 3
@@ -25,7 +31,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
   const cache = createAccountCache<PostStats>({
     clock: context.clock,
     bytes: CACHE_BYTES,
-    sizeOf: ({ latest, repliers }) => 150 + 700 * latest.length + 100 * repliers.size,
+    sizeOf: ({ latest, outcome, repliers }) => 150 + 700 * (latest.length + (outcome ? 1 : 0)) + 100 * repliers.size,
   })
   /** A deleted response does not name its post. */
   const outdate = (account: number, post: string | undefined): void =>
@@ -47,15 +53,22 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
       unlessEmpty(records.isEmpty(savedPosts), () => records.getMany(savedPosts, ids)),
     ])
     const threads = await Promise.all(ids.map((id, n) => (counts[n]?.replies ? responses.replies(account, id) : [])))
-    const excerptOf = ({ id, author, body: { text, warning, published } }: StoredReply): PostStats['latest'][number] => ({
+    const excerptOf = ({ id, author, body: { text, warning, published } }: StoredReply): Excerpt => ({
       id,
       author,
       text: text.slice(0, REPLY_EXCERPT).toWellFormed(),
       warning: warning?.slice(0, REPLY_EXCERPT).toWellFormed(),
       published,
     })
+    const answered = ids.filter((_, n) => counts[n]?.replies)
+    const pins = new Map((await responses.pinsOf(account, answered)).map((pin) => [pin?.post.id, pin]))
+    const outcomes = ids.map((id, n) => {
+      const reply = threads[n]?.find((one) => one.proof && isNamedBy(pins.get(id), one))
+      return reply && { ...excerptOf(reply), body: { public: reply.body.public, parent: reply.body.parent } }
+    })
     return counts.map((counted, n) => ({
       ...counted,
+      outcome: outcomes[n],
       saved: saved[n],
       repliers: new Map([...Map.groupBy(threads[n] ?? [], ({ author }) => author)].map(([who, own]) => [who, own.length])),
       latest: (threads[n] ?? []).slice(-LATEST_REPLIES).reverse().map(excerptOf),

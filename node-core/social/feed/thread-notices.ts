@@ -12,6 +12,8 @@ async function takesPart({ context }: FeedDeps, account: Did, post: StoredPost, 
   return logged.some(({ value: { author, body } }) => author === account && body && body.published <= reply.body.published)
 }
 
+export const noticeTextOf = ({ body }: StoredReply): string => body.warning || body.text
+
 export async function notifyOfReply(deps: FeedDeps, account: Did, post: StoredPost, reply: StoredReply): Promise<void> {
   const { id, author, body } = reply
   if (author === account || (await deps.context.records(account).get(mutedThreads, post.id))) return
@@ -25,7 +27,7 @@ export async function notifyOfReply(deps: FeedDeps, account: Did, post: StoredPo
     subject: post.id,
     circle: post.circle,
     key: id,
-    text: body.warning || body.text,
+    text: noticeTextOf(reply),
     written: body.published,
   })
 }

@@ -22,11 +22,12 @@ import {
   threadMessage,
   threadRequest,
 } from './messages.ts'
+import { isNamedBy, nextOutcome, outcomeUpdate, pinOf } from './outcome.ts'
 import type { Posts } from './posts.ts'
 import { removedCopies } from './removed-copies.ts'
-import { isPhoneThread, loggedResponses, type Response, type StoredReply } from './responses.ts'
+import { isPhoneThread, isReply, isShareable, loggedResponses, outcomeId, type Response, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
-import { notifyOfReply } from './thread-notices.ts'
+import { noticeTextOf, notifyOfReply } from './thread-notices.ts'
 
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
 const PUBLIC_RELAYS_PER_HOUR = 60
@@ -52,9 +53,6 @@ export const replyOf = (author: string, revision: number, body: ReplyBody): Stor
 export const earlyDeletionId = (post: string, reply: string): string => `deleted ${post} ${reply}`
 const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
   proof ? { proof } : { from: author, time: revision, body }
-/** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
-export const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
-  body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
 
 /** Notes a reply or its tombstone, if the account wrote either it or the post. */
 export function noteReply({ reconcile }: FeedDeps, account: Did, { id, author, post, revision, kind }: Response): void {
@@ -89,12 +87,35 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
     return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to, {
       group: await sharing.groupsOf(account, post.id),
-      purpose: update.deleted.length > 0 ? 'removal' : tracked ? undefined : 'minor',
+      purpose: update.deleted.length > 0 ? 'removal' : tracked || update.outcome ? undefined : 'minor',
     })
   }
 
+  /**
+   * Ends an own post's pin if it names the reply that is being deleted, or changed to `edited`. Otherwise the pin would keep the
+   * hash of a deleted text, and an edit back to the pinned text would revive it.
+   */
+  async function endPin(
+    batch: RecordBatch,
+    account: Did,
+    post: StoredPost,
+    reply: string,
+    edited?: StoredReply,
+  ): Promise<Pick<ThreadUpdate, 'outcome'>> {
+    const pin = post.author === account ? await batch.get(loggedResponses, outcomeId(post.id)) : undefined
+    if (pin?.pinned?.id !== reply || (edited && isNamedBy(pin, edited))) return {}
+    const outcome = nextOutcome(pin, clock.now(), null)
+    batch.put(loggedResponses, pin.id, pinOf(post, outcome))
+    return { outcome }
+  }
+
   /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
-  async function add(account: Did, post: StoredPost, reply: StoredReply, send?: (batch: RecordBatch) => void): Promise<void> {
+  async function add(
+    account: Did,
+    post: StoredPost,
+    reply: StoredReply,
+    send?: (batch: RecordBatch) => Promise<void>,
+  ): Promise<void> {
     const before = await responses.get(account, reply.id)
     if (before?.remote && reply.remote && before.remote.edited > reply.remote.edited) return
     // An unsigned copy never replaces or shadows the writer's own.
@@ -110,17 +131,19 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     // An unsigned copy may have named another post, whose count changes too.
     if (before && before.post.id !== post.id) await responses.discard(account, reply.id)
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
-      send?.(batch)
+      await send?.(batch)
+      const ended = before && (await endPin(batch, account, post, reply.id, reply))
       if (!isShareable(post, reply)) return
       const tracked = reply.author === account
-      const relayed = await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] }, tracked)
+      const relayed = await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)], ...ended }, tracked)
       const stored = tracked && relayed && (await batch.get(loggedResponses, reply.id))
       if (stored) batch.put(loggedResponses, reply.id, { ...stored, relayed })
     })
     // A stranger's public reply is only cached, and must not grow the ledger.
     if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))
       noteReply(deps, account, { ...reply, post: refOf(post) })
-    if (!reply.unverified) await notifyOfReply(deps, account, post, reply)
+    if (isReply(before) && !before.unverified) await notifications.replaceText(account, post.id, reply.id, noticeTextOf(reply))
+    else if (!reply.unverified) await notifyOfReply(deps, account, post, reply)
   }
 
   async function remove(
@@ -144,7 +167,8 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
     await responses.put(account, post, tombstone, async (batch) => {
       await send?.(batch)
-      if (before && !isPhoneThread(before)) await relay(batch, account, post, actor, { deleted: [id] })
+      if (before && !isPhoneThread(before))
+        await relay(batch, account, post, actor, { deleted: [id], ...(await endPin(batch, account, post, id)) })
     })
     if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
   }
@@ -179,7 +203,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
 
   const apply = (account: Did, from: string, update: ThreadUpdate): Promise<void> =>
     withPost(account, update.post, async () => {
-      const { post: id, replies, deleted, likes, reshares } = update
+      const { post: id, replies, deleted, likes, reshares, outcome } = update
       const post = (await posts.find(account, id))?.post
       if (!post && !(await deps.context.records(account).get(removedCopies, id))) await early.keep(account, from, update)
       if (post?.author !== from) return
@@ -192,6 +216,8 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         if (reply) await remove(account, post, reply, from)
         else if (post.circle) await noteEarlyDeletion(account, post, gone)
       }
+      if (outcome && outcome.time > ((await responses.get(account, outcomeId(id)))?.revision ?? 0))
+        await responses.put(account, post, pinOf(post, outcome))
       const before = await responses.totals.get(account, id)
       if (before?.likes === likes && before.reshares === reshares) return
       await responses.totals.put(account, id, { likes, reshares })
@@ -213,9 +239,11 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   sharing.onNewReaders(async (batch, account, id, readers) => {
     const post = (await posts.find(account, id))?.post
     if (!post) return
-    const replies: Relayed[] = []
-    let size = 0
+    const pin = await outcomeUpdate(deps, account, post)
+    const replies = [...(pin?.replies ?? [])]
+    let size = replies.reduce((sum, one) => sum + ('proof' in one ? one.proof.length : 0), 0)
     for (const reply of await responses.replies(account, id)) {
+      if (reply.id === pin?.outcome?.reply?.id) continue
       if (!reply.proof || !isShareable(post, reply) || (await people.isBlocked(account, reply.author))) continue
       size += reply.proof.length
       if (size > NEW_READER_BYTES || replies.length === ANSWER_REPLIES) break
@@ -223,7 +251,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
     const reactions = await responses.reactions(account, id)
     if (replies.length + reactions.likes + reactions.reshares > 0)
-      delivery.send(batch, account, threadMessage, { post: id, replies, deleted: [], ...reactions }, readers, {
+      delivery.send(batch, account, threadMessage, { post: id, ...pin, replies, deleted: [], ...reactions }, readers, {
         group: await sharing.groupsOf(account, id),
       })
   })
@@ -239,7 +267,9 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         const stored = await responses.get(account, id)
         if (stored?.kind === 'removed' && stored.post.id === post.id) deleted.push(id)
       }
-      const answer = { post: post.id, replies: [] as Relayed[], deleted, ...(await responses.reactions(account, post.id)) }
+      const pin = await outcomeUpdate(deps, account, post)
+      const reactions = await responses.reactions(account, post.id)
+      const answer = { post: post.id, ...pin, replies: [] as Relayed[], deleted, ...reactions }
       let size = 0
       for (const reply of await responses.replies(account, post.id)) {
         if (

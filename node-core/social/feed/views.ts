@@ -11,10 +11,11 @@ import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import { asCard, createCardFields } from './cards.ts'
 import type { FeedDeps } from './deps.ts'
+import { canBeOutcome, isNamedBy } from './outcome.ts'
 import { passagesOf } from './passages.ts'
-import type { StoredReply } from './responses.ts'
+import { isEditable, isShareable, outcomeId, type StoredReply } from './responses.ts'
 import { belongsInLibrary, isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
-import { createStats } from './stats.ts'
+import { createStats, type PostStats } from './stats.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
 /** A page ends early, with a cursor, after skipping this many hidden posts. */
@@ -80,6 +81,12 @@ function quoteOf(
   return isPassage && quoted.truncated ? { quote, verified: false } : { quote: { ...quote, text: start }, verified: true }
 }
 
+/** A reply may give away what a content warning or a view limit covers. */
+function outcomeOnCard(post: StoredPost, outcome: PostStats['outcome'], relationOf: RelationOf): PostStats['outcome'] {
+  if (!outcome || post.content.warning || post.limited || outcome.warning) return undefined
+  return isShareable(post, outcome) && !relationOf(outcome.author).hidden ? outcome : undefined
+}
+
 export function createViews(deps: FeedDeps) {
   const { clock, accountOf } = deps.context
   const { library, people, timeline, responses } = deps
@@ -95,6 +102,7 @@ export function createViews(deps: FeedDeps) {
     const shown = entries.map((entry, n) => ({
       entry,
       last: stats[n]?.latest.find(({ author }) => !relationOf(author).hidden),
+      outcome: outcomeOnCard(entry.post, stats[n]?.outcome, relationOf),
       resharer: resharerOf(entry, relationOf),
       ...quoteOf(
         account,
@@ -105,8 +113,8 @@ export function createViews(deps: FeedDeps) {
       ),
     }))
     // Looking a person up may contact their node, so it is done only for those who are shown.
-    const named = shown.flatMap(({ entry, resharer, quote, last }) =>
-      [entry.post.author, resharer ?? [], quote?.author ?? [], last?.author ?? []].flat(),
+    const named = shown.flatMap(({ entry, resharer, quote, last, outcome }) =>
+      [entry.post.author, resharer ?? [], quote?.author ?? [], last?.author ?? [], outcome?.author ?? []].flat(),
     )
     const copies = stats.flatMap(({ saved }) => saved ?? [])
     const [personOf, kept] = await Promise.all([
@@ -116,7 +124,7 @@ export function createViews(deps: FeedDeps) {
     const pins = entries.some(({ post }) => post.circle) ? await deps.circles.pins(account) : undefined
     // One at a time, because each may open a package.
     const cardFields = await Array.fromAsync(entries, ({ post }) => cardFieldsOf(account, post))
-    return shown.map(({ entry, resharer, quote, verified, last }, n) => {
+    return shown.map(({ entry, resharer, quote, verified, last, outcome }, n) => {
       const {
         key: _key,
         revision: _revision,
@@ -128,7 +136,7 @@ export function createViews(deps: FeedDeps) {
         quoteExpires: _quoteExpires,
         ...post
       } = entry.post
-      const { saved, latest: _latest, repliers: byWriter, ...counts } = stats[n] ?? missing()
+      const { saved, latest: _latest, outcome: _outcome, repliers: byWriter, ...counts } = stats[n] ?? missing()
       const hidden = [...byWriter].reduce((sum, [who, count]) => sum + (relationOf(who).hidden ? count : 0), 0)
       return {
         ...post,
@@ -147,6 +155,7 @@ export function createViews(deps: FeedDeps) {
         ...counts,
         replies: counts.replies - hidden,
         ...(last && { lastReply: { ...last, author: personOf(last.author), published: Math.min(last.published, clock.now()) } }),
+        ...(outcome && { outcome: { id: outcome.id, author: personOf(outcome.author), text: outcome.text } }),
         saved: saved && kept.has(saved) ? saved : null,
       }
     })
@@ -196,6 +205,7 @@ export function createViews(deps: FeedDeps) {
     author: Person,
   ): Promise<Reply> {
     const delivery = await deliveryOf(account, [relayed ?? [], queued ?? []].flat())
+    const editedAt = body.edited ?? remote?.edited
     const reviewer = (body.parent ?? post).author
     const wasRefused = delivery?.outstanding.some(({ person, state }) => person.id === reviewer && state === 'failed')
     return {
@@ -207,6 +217,7 @@ export function createViews(deps: FeedDeps) {
       text: body.text,
       warning: body.warning,
       published: Math.min(body.published, clock.now()),
+      edited: editedAt ? Math.min(editedAt, clock.now()) : undefined,
       public: body.public,
       verified: !unverified,
       // Nobody will decide on a reply that never arrived.
@@ -216,6 +227,21 @@ export function createViews(deps: FeedDeps) {
     }
   }
 
+  /** Returns a function that tells whether a reply to this post is its outcome, and what the account can do with the reply. */
+  async function statesIn(
+    account: Did,
+    id: string,
+  ): Promise<(reply: StoredReply) => Pick<Reply, 'outcome' | 'editable' | 'pinnable'>> {
+    const [post, pin] = await Promise.all([timeline.find(account, id), responses.get(account, outcomeId(id))])
+    if (!post) return () => ({})
+    const isOwn = post.author === account
+    return (reply) => ({
+      ...(canBeOutcome(post, reply) && isNamedBy(pin, reply) && { outcome: true }),
+      ...(reply.author === account && (isOwn || post.permissions.comment) && isEditable(post, reply) && { editable: true }),
+      ...(isOwn && canBeOutcome(post, reply) && { pinnable: true }),
+    })
+  }
+
   async function replies(account: Did, post: string): Promise<Reply[]> {
     const authorsOf = (some: readonly StoredReply[]): string[] => some.map(({ author }) => author)
     const stored = await responses.replies(account, post)
@@ -223,6 +249,7 @@ export function createViews(deps: FeedDeps) {
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
     const passages = await passagesOf(deps, account, post, shown)
+    const stateOf = await statesIn(account, post)
     const counts = await responses.countsOf(
       account,
       shown.map(({ id }) => id),
@@ -230,6 +257,7 @@ export function createViews(deps: FeedDeps) {
     return await Promise.all(
       shown.map(async (reply, n) => ({
         ...(await replyOf(account, reply, personOf(reply.author))),
+        ...stateOf(reply),
         likes: counts[n]?.likes,
         liked: counts[n]?.liked,
         passage: passages.get(reply.id),
@@ -254,6 +282,7 @@ export function createViews(deps: FeedDeps) {
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
     reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({
       ...(await replyOf(account, reply, await people.person(account, reply.author))),
+      ...(await statesIn(account, reply.post.id))(reply),
       passage: (await passagesOf(deps, account, reply.post.id, [reply])).get(reply.id),
     }),
   }

@@ -43,6 +43,8 @@ const withoutClosed = (notice: StoredNotice, { posts, messages }: Closed): Store
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
+const shortened = (text: string): string => text.slice(0, MAX_TEXT_LENGTH).toWellFormed()
+
 /** A guest has no account. The reserved name `.invalid` is nobody's address. */
 const guestNamed = (name: string) => ({ id: 'https://guest.invalid/', handle: 'guest', name: name || '?', avatar: null })
 
@@ -161,7 +163,7 @@ export function createNotifications(
         const time = Math.max(clock.now(), (await newest(account)) + 1, (await readUntil(account)) + 1)
         const circle = circleOfPost(notice)
         const before = circle ? await unreadPosts(account, circle) : undefined
-        const text = notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed()
+        const text = notice.text && shortened(notice.text)
         const added = { ...notice, text, time, ...(before && { earlier: earlierThan(notice, before) }) }
         await stored.put(account, idOf(notice), added)
         if (before) await stored.delete(account, idOf(before))
@@ -178,6 +180,12 @@ export function createNotifications(
     async retract(account, notice) {
       await stored.delete(account, idOf(notice))
     },
+    replaceText: (account, subject, key, given) =>
+      exclusive(account, async () => {
+        const text = shortened(given)
+        for (const notice of (await stored.list(account, { group: subject, limit: MAX_NOTIFICATIONS })).items)
+          if (notice.key === key && notice.text !== text) await stored.put(account, idOf(notice), { ...notice, text })
+      }),
     dismissPosts: (account, circle) =>
       exclusive(account, async () => {
         const notice = await unreadPosts(account, circle)

@@ -37,6 +37,8 @@ export interface Notifications {
   unreadSince(account: Did, time: number): Promise<StoredNotice[]>
   /** Deletes the notification that `notify` stored for the same notice. */
   retract(account: Did, notice: Notice): Promise<void>
+  /** Replaces the text of the notifications with this subject and key. They keep their place, and stay read or unread. */
+  replaceText(account: Did, subject: string, key: string, text: string): Promise<void>
   /** Deletes every notification about a subject, or from a person. A circle's post needs its `circle`. */
   retractAll(account: Did, subject: string, circle?: string): Promise<void>
   /** Deletes the unread notification of a circle's posts, once the user has seen them. */

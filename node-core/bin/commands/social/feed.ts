@@ -24,6 +24,7 @@ function postLines(item: FeedItem, text: string): string[] {
     ...(quoteAuthor
       ? [`Quoting ${nameOf(quoteAuthor)}${item.quoteVerified ? '' : ' (unverified)'}: ${oneLine(content.quote?.text ?? '')}`]
       : []),
+    ...(item.outcome ? [`Outcome, by ${nameOf(item.outcome.author)}: ${oneLine(item.outcome.text)}`] : []),
     counts(item),
     '',
   ]
@@ -36,10 +37,12 @@ function excerptOf({ id, limited, content, text }: FeedItem): string {
 
 /** `amongPublic`: the post is public, so a reply that is not needs a label. */
 function replyLines(
-  { id, author, parent, published, text, passage, verified, public: isPublic, likes, approval }: Reply,
+  { id, author, parent, published, text, passage, verified, public: isPublic, likes, approval, edited, outcome }: Reply,
   amongPublic = false,
 ): string[] {
   const facts = [
+    outcome && '(outcome)',
+    edited && '(edited)',
     parent && `answers ${parent}`,
     likes && pluralize(likes, 'like'),
     amongPublic && !isPublic && '(private)',
@@ -99,8 +102,10 @@ const show = command({
         return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
       },
       ({ post, replies }) => [
-        ...postLines(post, post.text),
-        ...replies.flatMap((one) => replyLines(one, post.audience === 'public')),
+        ...postLines({ ...post, outcome: undefined }, post.text),
+        ...replies
+          .toSorted((a, b) => Number(b.outcome ?? false) - Number(a.outcome ?? false))
+          .flatMap((one) => replyLines(one, post.audience === 'public')),
       ],
     ),
 })
@@ -171,6 +176,32 @@ const reply = command({
       context,
       (node, signal) => node.call('feed.reply', { id, text, quote }, signal),
       (sent) => replyLines(sent),
+    ),
+})
+
+const editReply = command({
+  name: 'reply edit',
+  summary: 'replaces the text of your reply',
+  words: 'ID TEXT',
+  least: 2,
+  options: {},
+  examples: [['reply edit ID "Three retries, not five"', 'by an id from “vivim feed show”']],
+  run: ({ words: [id = '', text = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.edit-reply', { id, text }, signal),
+      (edited) => replyLines(edited),
+    ),
+})
+
+const pinReply = command({
+  ...byId('reply pin', 'pins a reply as the outcome of your post'),
+  options: { undo: { type: 'boolean', summary: 'unpins it' } },
+  run: ({ values, words: [id = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call(values.undo ? 'feed.unpin-reply' : 'feed.pin-reply', { id }, signal),
+      (changed) => (changed.outcome ? replyLines(changed) : 'This reply is not the outcome now.'),
     ),
 })
 
@@ -245,6 +276,8 @@ export const feedCommands = [
   storage,
   remove,
   reply,
+  editReply,
+  pinReply,
   deleteReply,
   reaction('like', 'likes a post or a reply'),
   reaction('reshare', 'shows a post to your followers'),

@@ -32,6 +32,10 @@ export const feedItem = post
       .object({ id: postId, author: person, text: z.string(), warning: z.string().optional(), published: time })
       .optional()
       .describe('The latest reply, cut to 300 characters.'),
+    outcome: z
+      .object({ id: postId, author: person, text: z.string() })
+      .optional()
+      .describe('The reply that the author has pinned, cut to 300 characters. Absent under a content warning or a view limit.'),
     likes: count,
     reshares: count,
     liked: z.boolean(),
@@ -59,6 +63,10 @@ const reply = z
       .nullish()
       .describe('The quoted passage and its unit. Null once that unit was changed or removed.'),
     published: time,
+    edited: time.optional().describe('When its writer last changed the text.'),
+    outcome: z.boolean().optional().describe('True if the post’s author has pinned it as the outcome.'),
+    editable: z.boolean().optional().describe('True if you can edit it.'),
+    pinnable: z.boolean().optional().describe('True if you can pin it as the outcome.'),
     public: z.boolean(),
     likes: count.optional().describe('Complete only for your own replies.'),
     liked: z.boolean().optional(),
@@ -94,6 +102,7 @@ const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share', errors: ['not-found', 'profile-needed'] } as const
 const above = z.int().describe('How many pixels above the window the unit starts.')
 const one = z.strictObject({ id: postId })
+const replyText = z.string().trim().min(1).max(MAX_REPLY_LENGTH)
 const toggle = { ...write, input: one, output: feedItem } as const
 const reaction = {
   ...toggle,
@@ -208,7 +217,7 @@ export const feed = defineMethods({
     summary: 'Replies to a post or to a reply. The reply has the same audience as the post.',
     reads: 'library',
     input: one.extend({
-      text: z.string().trim().min(1).max(MAX_REPLY_LENGTH),
+      text: replyText,
       quote: z
         .string()
         .trim()
@@ -224,6 +233,33 @@ export const feed = defineMethods({
     }),
     output: reply,
     errors: [...write.errors, 'already-there'],
+  },
+  'feed.edit-reply': {
+    ...write,
+    http: 'PATCH /api/v1/replies/{id}',
+    summary: 'Replaces the text of your reply. If the reply was pinned as the outcome, that ends the pin.',
+    reads: 'library',
+    input: one.extend({ text: replyText }),
+    output: reply,
+  },
+  'feed.pin-reply': {
+    ...write,
+    http: 'POST /api/v1/replies/{id}/pin',
+    summary: 'Pins a reply as the outcome of your post, in place of any other. Editing or deleting the reply ends the pin.',
+    reads: 'library',
+    input: one.extend({
+      text: z.string().max(20_000).optional().describe('The text that you read. If the reply has another, nothing is pinned.'),
+    }),
+    output: reply,
+    errors: [...write.errors, 'conflict'],
+  },
+  'feed.unpin-reply': {
+    ...write,
+    http: 'DELETE /api/v1/replies/{id}/pin',
+    summary: 'Unpins a reply, if it is the outcome of your post.',
+    reads: 'library',
+    input: one,
+    output: reply,
   },
   'feed.readers': {
     ...read,

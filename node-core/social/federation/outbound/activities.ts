@@ -1,7 +1,14 @@
 /** Translates the features' messages to activities. Any other message has no translation and never leaves this way. */
 import { hash } from 'node:crypto'
 import type { MessageKind, Outgoing } from '../../../network/delivery/index.ts'
-import { likeMessage, replyDeleteMessage, replyMessage, replyUpdateMessage, reshareMessage } from '../../feed/index.ts'
+import {
+  likeMessage,
+  type ReplyBody,
+  replyDeleteMessage,
+  replyMessage,
+  replyUpdateMessage,
+  reshareMessage,
+} from '../../feed/index.ts'
 import {
   acceptMessage,
   blockMessage,
@@ -68,6 +75,11 @@ const deletion = (draft: Draft, kind: ObjectKind, key: string): Document =>
     id: objectUrl(draft.author.view.actor, kind, postIdOf(draft.author.account, key)),
     type: 'Tombstone',
   })
+
+async function replyUpdate(reply: ReplyBody, draft: Draft): Promise<Document> {
+  const note = await replyNote(draft.deps, draft.author, reply)
+  return activity(draft, 'Update', { ...note, updated: isoTime(draft.message.time) }, { to: note['to'], cc: note['cc'] })
+}
 
 /** The group in whose thread a public post or reply is. */
 async function groupOf({ deps, author }: Draft, { id }: { id: string }): Promise<string | undefined> {
@@ -151,14 +163,12 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
   }),
   translation(postDelete, 'all', ({ key }, draft) => deletion(draft, 'posts', key)),
 
-  translation(replyMessage, 'each', async (reply, { deps, author, to }) => {
+  translation(replyMessage, 'each', async (reply, draft) => {
+    const { deps, author, to } = draft
     if (!reply.public && to !== (reply.parent ?? reply.post).author) return undefined
-    return createActivity(await replyNote(deps, author, reply))
+    return reply.edited ? await replyUpdate(reply, draft) : createActivity(await replyNote(deps, author, reply))
   }),
-  translation(replyUpdateMessage, 'all', async (reply, draft) => {
-    const note = await replyNote(draft.deps, draft.author, reply)
-    return activity(draft, 'Update', { ...note, updated: isoTime(draft.message.time) }, { to: note['to'], cc: note['cc'] })
-  }),
+  translation(replyUpdateMessage, 'all', replyUpdate),
   translation(quoteRequestMessage, 'each', ({ key }, { deps, author, to }) => quoteRequest(deps, author, key, to)),
   translation(replyDeleteMessage, 'all', async ({ key, post }, draft) =>
     inGroup(deletion(draft, 'replies', key), await groupOf(draft, post)),

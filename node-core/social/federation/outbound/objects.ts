@@ -224,7 +224,11 @@ export async function replyNote(deps: BridgeDeps, author: Author, reply: ReplyBo
     mentioned,
     !reply.public ? 'private' : reply.unlisted ? 'unlisted' : 'public',
   )
-  return { ...inGroup(document, reply.public ? group : undefined), ...(approvedBy && { approvedBy }) }
+  return {
+    ...inGroup(document, reply.public ? group : undefined),
+    ...(approvedBy && { approvedBy }),
+    ...(reply.edited && { updated: isoTime(reply.edited) }),
+  }
 }
 
 export function createActivity(object: Document): Document {

@@ -12,11 +12,17 @@ import { approvalDeleteMessage } from './given-approvals.ts'
 const creations = [postPublish.type, replyMessage.type]
 const changes = [postUpdate.type, postDelete.type, replyUpdateMessage.type, replyDeleteMessage.type, quotedMessage.type]
 
+const isReplyEdit = ({ type, body }: Outgoing): boolean => type === replyMessage.type && 'edited' in (body as object)
+
 const objectOf = ({ account, body }: Outgoing): string => postIdOf(account, (body as { key: string }).key)
 
 /** The name under which the origin of this message is noted, if later messages depend on it. */
 export const introducedBy = (message: Outgoing, to: string): string | undefined =>
-  creations.includes(message.type) ? objectOf(message) : message.type === acceptMessage.type ? `follower ${to}` : undefined
+  creations.includes(message.type) && !isReplyEdit(message)
+    ? objectOf(message)
+    : message.type === acceptMessage.type
+      ? `follower ${to}`
+      : undefined
 
 export async function originsFor(deps: BridgeDeps, message: Outgoing, to: string): Promise<string[]> {
   const { account, type } = message
@@ -29,7 +35,7 @@ export async function originsFor(deps: BridgeDeps, message: Outgoing, to: string
     // A request that is being declined was made to the current address.
     return [...new Set([current, ...(accepted?.slice(-1) ?? [])])]
   }
-  if (!changes.includes(type)) return [current]
+  if (!changes.includes(type) && !isReplyEdit(message)) return [current]
   const id = objectOf(message)
   const [delivered, read] = await Promise.all([knownIds.origins(account, id), knownIds.origins(account, readBy(id, to))])
   // A server may take an Update with an unknown id for a new post.

@@ -1,0 +1,54 @@
+/** Pins a reply as the outcome of an own post, or unpins it. */
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { FeedDeps } from './deps.ts'
+import type { ThreadUpdate } from './messages.ts'
+import { canBeOutcome, hashOf, isNamedBy, nextOutcome, pinOf } from './outcome.ts'
+import type { Posts } from './posts.ts'
+import { outcomeId, type Response, type StoredReply } from './responses.ts'
+import type { Threads } from './threads.ts'
+
+interface Pinning {
+  /** `seen` is the text that the user read. Error: `conflict` if the reply has another text by now. */
+  pin(account: Did, id: string, seen: string | undefined): Promise<StoredReply>
+  unpin(account: Did, id: string): Promise<StoredReply>
+}
+
+export function createPinning({ context, people, responses, withPost }: FeedDeps, posts: Posts, threads: Threads): Pinning {
+  /** `decide` returns the change for the post's readers, or undefined if the pin is already as wanted. */
+  async function change(
+    account: Did,
+    id: string,
+    decide: (post: StoredPost, reply: StoredReply, before: Response | undefined) => Promise<Partial<ThreadUpdate> | undefined>,
+  ): Promise<StoredReply> {
+    return await withPost(account, (await responses.requireReply(account, id)).post.id, async () => {
+      const reply = await responses.requireReply(account, id)
+      const { post } = await posts.require(account, reply.post.id, 'view')
+      if (post.author !== account) throw new VivimError('forbidden', 'Only the author of the post can choose its outcome.')
+      const update = await decide(post, reply, await responses.get(account, outcomeId(post.id)))
+      if (update?.outcome)
+        await responses.put(account, post, pinOf(post, update.outcome), async (batch) => {
+          await threads.relay(batch, account, post, account, update)
+        })
+      return reply
+    })
+  }
+
+  return {
+    pin: (account, id, seen) =>
+      change(account, id, async (post, reply, before) => {
+        const { proof, body, author } = reply
+        if (!proof || !canBeOutcome(post, reply) || (await people.isHidden(account, author)))
+          throw new VivimError('forbidden', 'Only a signed reply that all of the post’s readers can see can be the outcome.')
+        if (seen !== undefined && seen !== body.text)
+          throw new VivimError('conflict', 'The reply was edited since you read it. Read it again before you pin it.')
+        if (isNamedBy(before, reply)) return undefined
+        return { outcome: nextOutcome(before, context.clock.now(), { id, hash: hashOf(body) }), replies: [{ proof }] }
+      }),
+    unpin: (account, id) =>
+      change(account, id, async (_post, _reply, before) =>
+        before?.pinned?.id === id ? { outcome: nextOutcome(before, context.clock.now(), null) } : undefined,
+      ),
+  }
+}
