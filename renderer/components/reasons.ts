@@ -30,6 +30,7 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'Accept the request to open its files.': 'reason.accept-first',
   'This was made and then removed.': 'reason.removed',
   'This reply was sent and then deleted.': 'reason.removed',
+  'The reply was edited since you read it. Read it again before you pin it.': 'reason.reply-edited',
   'The share was revoked.': 'reason.revoked',
   'Only VIVIM accounts can receive encrypted messages.': 'reason.no-account',
   'That person has no VIVIM account. They can receive public posts and links.': 'reason.no-account',

@@ -43,6 +43,9 @@ const changes = {
   'a reply': async (node) =>
     replies.push({ node, id: (await node.call('feed.reply', { id: pick(posts).id, text: words() })).id }),
   'a like of a reply': (node) => replies.length > 0 && node.call('feed.like', { id: pick(replies).id }),
+  'an edited reply': (_, one = pick(replies)) => one?.node.call('feed.edit-reply', { id: one.id, text: words() }),
+  'an outcome': (node, one = pick(replies)) =>
+    one && node.call(pick(['feed.pin-reply', 'feed.pin-reply', 'feed.unpin-reply']), { id: one.id }),
   'a deleted reply': (_, last = replies.pop()) => last?.node.call('feed.delete-reply', { id: last.id }),
   'a revoked post': (_, [one] = posts.splice(3, 1)) => one?.node.call('shares.revoke', { share: one.id }),
   'a pin': () => ada.call(pick(['feed.pin', 'feed.pin', 'feed.unpin']), { id: pick(posts.slice(0, 3)).id }),

@@ -36,6 +36,7 @@ export const actionNames = [
   'posting',
   'copying a link',
   'replying',
+  'editing a reply',
   'liking',
   'revoking',
   'creating a circle',
@@ -146,6 +147,14 @@ export function commonActions({ page, call, machine }: SocialUser, bo: SocialNod
       const { thread } = await openPost()
       const field = await type(box('Your reply'), mark)
       return { request: /^POST .*\/replies$/, button: button('Send'), field, count: async () => (await thread()).replies.length }
+    },
+    async 'editing a reply'(mark) {
+      const { id, thread } = await openPost()
+      await call('feed.reply', { id, text: 'At nooon' })
+      await button('Edit', main).click()
+      const field = await type(box('Edit your reply'), mark)
+      const count = async () => among((await thread()).replies, mark)
+      return { request: /^PATCH \/replies\//, button: button('Save changes'), field, count }
     },
     async 'liking'() {
       const { thread } = await openPost()

@@ -15,6 +15,7 @@ import { plainText } from '../format/plain-text.ts'
 import { shortHandle } from '../format/short-handle.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
 import { PostMentions } from './mentions.tsx'
+import { OutcomeLink } from './outcome-link.tsx'
 import { Avatar, profilePath } from './person.tsx'
 import css from './post.module.css'
 import { Counted, LikeButton, ReshareButton, SaveButton } from './post-buttons.tsx'
@@ -91,9 +92,9 @@ function Attributed({ post, children }: { post: FeedItem; children?: ReactNode }
   )
 }
 
-export const PostByline = ({ post }: { post: FeedItem }) => (
+export const PostByline = ({ post, children }: { post: FeedItem; children?: ReactNode }) => (
   <div className={css.post} data-whole>
-    <Attributed post={post} />
+    <Attributed post={post}>{children}</Attributed>
   </div>
 )
 
@@ -140,7 +141,10 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
             {text('updates.new', { count: post.unread.messages ?? 0 })}
           </Link>
         )}
-        {!children && post.lastReply && <LastReply post={post} reply={post.lastReply} />}
+        {!children && <OutcomeLink post={post} />}
+        {!children && post.lastReply && post.lastReply.id !== post.outcome?.id && (
+          <LastReply post={post} reply={post.lastReply} />
+        )}
         {!children && !post.lastReply && <LastGuestReply post={post} />}
         <Actions post={post} />
       </Attributed>

@@ -20,26 +20,26 @@ function useLines(post: FeedItem) {
   return {
     name: cover || line(title || question || comment || post.author.name),
     answer: highlight && line(highlight.text),
+    outcome: post.outcome && line(post.outcome.text),
     assistant,
     isCovered: Boolean(cover),
   }
 }
 
 export function PinnedRow({ post }: { post: FeedItem }) {
+  const text = useText()
+  const { name, outcome } = useLines(post)
   return (
-    <Row
-      href={`/post/${post.id}`}
-      icon={<Pin size={16} aria-hidden />}
-      name={useLines(post).name}
-      aside={useText()('circles.pinned')}
-    />
+    <Row href={`/post/${post.id}`} icon={<Pin size={16} aria-hidden />} name={name} aside={text('circles.pinned')}>
+      {outcome && <RowLine label={text('posts.outcome')}>{outcome}</RowLine>}
+    </Row>
   )
 }
 
-/** A post's card in three lines. A search hit takes the place of its highlight. */
+/** A post's card in three lines, and its outcome. A search hit takes the place of its highlight. */
 export function LibraryRow({ post, hit }: { post: FeedItem; hit?: Hit | undefined }) {
   const text = useText()
-  const { name, answer, assistant, isCovered } = useLines(post)
+  const { name, answer, outcome, assistant, isCovered } = useLines(post)
   const excerpt =
     hit?.social && !isCovered ? <Highlighted {...socialSnippet(hit.snippet, hit.social.title, text('places.formula'))} /> : answer
   const counts = (
@@ -57,6 +57,7 @@ export function LibraryRow({ post, hit }: { post: FeedItem; hit?: Hit | undefine
   )
   return (
     <Row large href={hit?.social ? socialAddressOf(hit.social) : `/post/${post.id}`} name={name} aside={counts}>
+      {outcome && <RowLine label={text('posts.outcome')}>{outcome}</RowLine>}
       {excerpt && <RowLine>{excerpt}</RowLine>}
       <span className={css.facts}>
         <bdi>{post.author.name}</bdi>

@@ -27,7 +27,7 @@ export function Quotation({ passage, show }: Pick<Reply, 'passage'> & { show?: (
 
 /** A reply beside its passage. Its link leads to the thread, which `open` shows on the post's own page. */
 export function PassageReply({ reply, answers = 0, open }: { reply: Reply; answers?: number; open?: (reply: string) => void }) {
-  const { id, post, author, passage, text: words, warning, delivery } = reply
+  const { id, post, author, passage, text: words, warning, delivery, edited, outcome } = reply
   const text = useText()
   return (
     <div className={css.note}>
@@ -40,6 +40,8 @@ export function PassageReply({ reply, answers = 0, open }: { reply: Reply; answe
         }}
       >
         <bdi>{author.name}</bdi>
+        {outcome && <small> · {text('posts.outcome')}</small>}
+        {edited && <small> · {text('social.edited')}</small>}
         {answers > 0 && <small> · {text('updates.replies', { count: answers })}</small>}
         {delivery && isUnsent(delivery) && <small> · {text('phone.waiting')}</small>}
       </Link>

@@ -8,6 +8,7 @@ import { countMessages } from '../../../node-core/contract/social/turns.ts'
 import { MAX_PASSAGE_LENGTH, quotableText } from '../../../node-core/text/passages.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { OutcomeLink } from '../../components/social/outcome-link.tsx'
 import { filesOf, type LoadFile } from '../../components/social/post-body.tsx'
 import { Actions, PostByline } from '../../components/social/post-card.tsx'
 import type { Thread } from '../../queries/feed.ts'
@@ -114,7 +115,11 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
       kept={missing ? undefined : kept}
       store={isCurrent ? store : undefined}
       file={filesOf(content, loadFile)}
-      byline={<PostByline post={post} />}
+      byline={
+        <PostByline post={post}>
+          <OutcomeLink post={post} open={setPane} />
+        </PostByline>
+      }
       asides={asides}
       canSave={post.own || (post.permissions.save && !post.limited)}
       marker={mark === undefined ? undefined : { unit: mark, text: news }}

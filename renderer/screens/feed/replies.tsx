@@ -1,6 +1,8 @@
+import { Pin } from 'lucide-react'
 import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { type FeedItem, feed, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
+import { Button } from '../../components/button.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
@@ -16,6 +18,7 @@ import type { Thread } from '../../queries/feed.ts'
 import { Ticks } from '../chats/ticks.tsx'
 import discussion from './discussion.module.css'
 import { Quotation } from './passage-reply.tsx'
+import { ReplyEditor, useReplyEditing } from './reply-editor.tsx'
 import { ReplyForm } from './reply-form.tsx'
 
 interface Props {
@@ -30,7 +33,7 @@ interface Props {
   children?: ReactNode
 }
 
-/** A post's replies, each followed by its answers. */
+/** A post's replies, each followed by its answers. The outcome comes first, even if it answers another reply. */
 export function Replies({ thread: { post, replies, muted }, target, sent, show, children }: Props) {
   const text = useText()
   const heading = useRef<HTMLHeadingElement>(null)
@@ -39,8 +42,11 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
     heading.current?.focus({ preventScroll: true })
     heading.current?.scrollIntoView({ block: 'start' })
   }, [target])
-  const ids = new Set(replies.map((reply) => reply.id))
-  const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
+  const byId = new Map(replies.map((reply) => [reply.id, reply]))
+  const byParent = Map.groupBy(
+    replies.toSorted((a, b) => Number(b.outcome ?? false) - Number(a.outcome ?? false)),
+    ({ parent, outcome }) => (parent && byId.has(parent) && !outcome ? parent : null),
+  )
   const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
   if (replies.length === 0) return null
   return (
@@ -62,6 +68,7 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
           key={reply.id}
           reply={reply}
           friend={privateWith(reply, replies)?.name}
+          answered={byId.get(reply.parent ?? '')?.author.name}
           post={post}
           show={show}
           current={reply.id === target}
@@ -76,6 +83,7 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
 function ReplyCard({
   reply,
   friend,
+  answered,
   post,
   current,
   justSent,
@@ -83,15 +91,22 @@ function ReplyCard({
 }: {
   reply: Reply
   friend: string | undefined
+  /** The name of the person whose reply this one answers. */
+  answered: string | undefined
   post: FeedItem
   current: boolean
   justSent: boolean
   show: Props['show']
 }) {
-  const { id, author, parent, published, warning, verified, delivery, approval } = reply
+  const { id, author, parent, published, edited, warning, verified, delivery, approval, outcome } = reply
   const text = useText()
   const [replying, setReplying] = useState(false)
+  const { draft, change } = useReplyEditing(id)
   const card = useRef<HTMLElement>(null)
+  function closeEditor(): void {
+    change(undefined)
+    card.current?.focus({ preventScroll: true })
+  }
   useEffect(() => {
     if (current) card.current?.focus()
   }, [current])
@@ -101,7 +116,11 @@ function ReplyCard({
   const body = (
     <>
       <Quotation passage={reply.passage} show={show} />
-      <Markdown text={reply.text} id={id} mentions />
+      {draft === undefined ? (
+        <Markdown text={reply.text} id={id} mentions />
+      ) : (
+        <ReplyEditor reply={reply} draft={draft} change={change} close={closeEditor} />
+      )}
     </>
   )
   const facts = (
@@ -109,7 +128,10 @@ function ReplyCard({
       {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
       {friend && <span className={css.badge}>{text('delta.private', { name: friend })}</span>}
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
-      <TimeAgo time={published} />
+      <span>
+        <TimeAgo time={published} />
+        {edited && ` · ${text('social.edited')}`}
+      </span>
       {delivery?.state === 'delivered' && <Ticks delivery={delivery} />}
     </>
   )
@@ -118,18 +140,26 @@ function ReplyCard({
       ref={card}
       tabIndex={-1}
       className={own.post}
-      data-nested={parent ? true : undefined}
+      data-nested={parent && !outcome ? true : undefined}
+      data-outcome={outcome}
       data-current={current || undefined}
     >
+      {outcome && (
+        <p className={own.outcomeLabel}>
+          <Pin size={12} aria-hidden />
+          <b>{text('posts.outcome')}</b>
+          {answered && <bdi> · {text('posts.outcome.answers', { name: answered })}</bdi>}
+        </p>
+      )}
       <Entry author={author} facts={facts}>
-        {warning ? <Disclosure title={text('social.warning', { warning })}>{body}</Disclosure> : body}
+        {warning && draft === undefined ? <Disclosure title={text('social.warning', { warning })}>{body}</Disclosure> : body}
         {delivery && delivery.state !== 'delivered' && (
           <span className={css.state}>
             <Ticks delivery={delivery} inWords />
           </span>
         )}
         {approval && approval !== 'approved' && <span className={css.state}>{text(`social.approval.${approval}`)}</span>}
-        <div className={own.actions}>
+        <div className={`${own.actions} ${discussion.actions}`} hidden={draft !== undefined}>
           {post.permissions.comment && reply.permissions?.comment !== false && (
             <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
               {text('social.action.comment')}
@@ -137,6 +167,23 @@ function ReplyCard({
           )}
           {post.permissions.react && reply.permissions?.react !== false && (
             <LikeButton isReply id={id} likes={reply.likes} liked={reply.liked} />
+          )}
+          {reply.editable && (
+            <Button kind="quiet" className={css.minor} onClick={() => change(reply.text)}>
+              {text('chat.edit')}
+            </Button>
+          )}
+          {reply.pinnable && (
+            <ActionButton
+              kind="quiet"
+              className={css.minor}
+              label={text(outcome ? 'circles.unpin' : 'posts.outcome.pin')}
+              action={(call) =>
+                outcome ? call(feed['feed.unpin-reply'], { id }) : call(feed['feed.pin-reply'], { id, text: reply.text })
+              }
+              // The reply has moved to the top of the thread, or back.
+              done={() => card.current?.focus()}
+            />
           )}
           {(reply.own || post.own) && (
             <ActionButton
