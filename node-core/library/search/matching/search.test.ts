@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { type MemoryStorage, openMemoryStorage } from '../../../adapters/storage-memory/storage.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import { parseQuery } from '../../../text/search/query.ts'
@@ -8,6 +8,7 @@ import { mergeOnce } from '../merge/merge.ts'
 import { defaultMergePolicy } from '../merge/merge-plan.ts'
 import { clearAccount } from '../projection.ts'
 import { BlockCache } from '../segments/cache.ts'
+import { OpenSegment } from '../segments/open-segment.ts'
 import { searchMigration } from '../tables.ts'
 import { type SearchIndex, type SearchOptions, searchIndex } from './search.ts'
 
@@ -288,5 +289,27 @@ describe('the search index on disk', () => {
     await append(storage, [document(1, 0, 'fugue')])
     await storage.transaction((tx) => tx.run('DELETE FROM search_block'))
     await expect(search('fugue')).rejects.toMatchObject({ code: 'storage-corrupt' })
+  })
+})
+
+describe('a search of twenty segments', () => {
+  const fill = async (textOf: (segment: number) => string): Promise<void> => {
+    for (let n = 1; n <= 20; n++) await append(storage, [document(n, 0, textOf(n))])
+  }
+
+  it('reads postings only in the segments that have every word', async () => {
+    await fill((n) => (n <= 3 ? 'soup with fennel' : 'soup with leeks'))
+    using reads = vi.spyOn(OpenSegment.prototype, 'range')
+    expect((await search('soup fennel')).hits).toHaveLength(3)
+    expect(new Set(reads.mock.contexts).size).toBe(3)
+  })
+
+  it('loads only the hits of its page, although each segment has a better one than the last', async () => {
+    await fill((n) => 'soup '.repeat(n) + 'leeks '.repeat(20 - n))
+    // The first search also reads each segment's roles.
+    await search('soup')
+    using loads = vi.spyOn(OpenSegment.prototype, 'documents')
+    expect(names((await search('soup', { limit: 2 })).hits)).toEqual(['20/0', '19/0'])
+    expect(loads).toHaveBeenCalledTimes(3)
   })
 })

@@ -268,24 +268,26 @@ async function candidatesIn(segment: OpenSegment, search: Search, matching: Freq
   return candidates
 }
 
-/** The first `limit + 1` hits of all segments. */
+/** The first `limit + 1` hits of all segments. Only those that may be among them are loaded. */
 async function bestOf(
   found: readonly Scored[],
   limit: number,
   after: SearchAfter | undefined,
 ): Promise<(Place & { hit: Hit })[]> {
-  const hits: (Place & { hit: Hit })[] = []
+  let places: (Place & { score: number })[] = []
+  let least = Number.NEGATIVE_INFINITY
   for (const { segment, candidates, scores } of found) {
-    const least = hits.length > limit ? hits[limit]!.hit.score : Number.NEGATIVE_INFINITY
     const best = new TopHits(Math.min(limit + 1, candidates.count))
     await offerAll(segment, candidates, scores, best, least, after)
     if (best.count === 0) continue
-    for (const { score, document } of best.sorted())
-      hits.push({ segment, document, hit: await hitAt({ segment, document }, score) })
-    hits.sort((a, b) => byRank(a.hit, b.hit))
-    hits.length = Math.min(hits.length, limit + 1)
+    for (const { score, document } of best.sorted()) places.push({ segment, document, score })
+    least = places.sort((a, b) => b.score - a.score)[limit]?.score ?? least
+    // Ties stay, because their order depends on what is loaded.
+    places = places.filter(({ score }) => score >= least)
   }
-  return hits
+  const hits: (Place & { hit: Hit })[] = []
+  for (const { score, ...place } of places) hits.push({ ...place, hit: await hitAt(place, score) })
+  return hits.sort((a, b) => byRank(a.hit, b.hit)).slice(0, limit + 1)
 }
 
 type Pace = (matches: number) => Promise<void> | undefined
@@ -310,13 +312,20 @@ async function matchAll(
   { required, secrets, options, workPolicy }: Search,
   matching: Frequencies,
 ): Promise<Matches[] | undefined> {
+  // The dictionary has the frequency of a single term, so a segment that lacks one needs no postings of the others.
+  const frequencies: (number | undefined)[] = []
+  if (!secrets && !options.nearest && required.length > 1)
+    for (const [c, clause] of required.entries()) {
+      if (clause.kind !== 'word' || clause.prefix || clause.alike.length > 0) continue
+      const entry = segment.find(clause.term)
+      frequencies[c] = (entry instanceof Promise ? await entry : entry)?.documents ?? 0
+    }
   const all: Matches[] = []
-  let some = true
+  let some = !frequencies.includes(0)
   for (const [c, clause] of required.entries()) {
     const figures = matching[c]!
-    if (!some && !secrets && clause.kind === 'word' && !clause.prefix && clause.alike.length === 0) {
-      const entry = segment.find(clause.term)
-      figures.clause += (entry instanceof Promise ? await entry : entry)?.documents ?? 0
+    if (!some && frequencies[c] !== undefined) {
+      figures.clause += frequencies[c]
       continue
     }
     const matches = secrets ? secrets.match(segment, clause) : match(segment, clause)
