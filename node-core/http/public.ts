@@ -82,12 +82,13 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
   let notReady: string | undefined
   route('readyz', (request, reply) => {
     try {
-      if (!needs.ready()) throw new VivimError('unavailable')
+      // The health check in `haproxy.cfg` looks for these words.
+      if (!needs.ready()) return sendProblem(request, reply, new VivimError('unavailable', 'The node is stopping.'), undefined)
       if (notReady) needs.logger.info({}, 'ready again')
       notReady = undefined
       reply.send(openRoutes.readyz.example)
     } catch (thrown) {
-      const { code, detail = 'The node is starting or stopping.' } = toVivimError(thrown)
+      const { code, detail = code } = toVivimError(thrown)
       if (notReady !== detail) needs.logger.error({ code }, `not ready: ${detail}`)
       notReady = detail
       sendProblem(request, reply, thrown, undefined)

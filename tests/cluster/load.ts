@@ -19,6 +19,8 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
   const idsOf = ({ did }: User): string[] => acknowledged.get(did) ?? []
   /** The status, Retry-After and body of every refused write. */
   const refusals: { user: User; answer: string }[] = []
+  /** The errors of connections that broke. Those acknowledge nothing. */
+  const broken: string[] = []
   let stopped = false
   const loops = users.map(async (user) => {
     while (!stopped) {
@@ -27,16 +29,30 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
         const body = await response.text()
         if (response.ok) idsOf(user).push(JSON.parse(body).id)
         else refusals.push({ user, answer: `${response.status} ${response.headers.get('retry-after')} ${body}` })
-      } catch {
-        // A connection that breaks acknowledges nothing.
+      } catch (error) {
+        broken.push(String((error as Error).cause ?? error))
       }
       await setTimeout(pauseMs)
     }
   })
 
+  /** The ids of all the users' notes. */
+  async function stored(): Promise<string[]> {
+    const ids: string[] = []
+    for (const user of users)
+      for (let cursor: Cursor | null | undefined; cursor !== null; ) {
+        const page = await user.call(url, 'notes.list', { limit: 100, ...(cursor && { cursor }) })
+        ids.push(...page.items.map(({ id }) => id))
+        cursor = page.next
+      }
+    return ids
+  }
+
   return {
     idsOf,
     refusals,
+    broken,
+    stored,
     /** Waits for three more writes of each user. */
     async goesOn(some = users): Promise<void> {
       const before = some.map((user) => idsOf(user).length)
@@ -49,12 +65,7 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
     /** The acknowledged notes that the cluster does not have. */
     async lost(): Promise<string[]> {
       const missing = new Set(users.flatMap(idsOf))
-      for (const user of users)
-        for (let cursor: Cursor | null | undefined; cursor !== null; ) {
-          const page = await user.call(url, 'notes.list', { limit: 100, ...(cursor && { cursor }) })
-          for (const { id } of page.items) missing.delete(id)
-          cursor = page.next
-        }
+      for (const id of await stored()) missing.delete(id)
       return [...missing]
     },
     /** The proxy answers 502 for a request that was inside a killed node. */

@@ -14,6 +14,7 @@ import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import { CONTACTS_PATH } from '../../network/delivery/discovery.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { fromText, parseObject } from '../../network/delivery/wire/encoding.ts'
+import { PICKUP_PATH } from '../../network/pickup/wire.ts'
 import type { HttpRequest } from '../../ports/web.ts'
 import type { CleanupStack } from '../cleanup.ts'
 import type { Devices } from '../devices.ts'
@@ -50,6 +51,7 @@ interface ClusterDeps {
 /** The requests that one account makes to another. They stay inside the cluster, and are not rate limited. */
 const betweenAccounts = /^\/(inbox|\.well-known\/(webfinger|vivim\/(handshake|contacts\/[\w:]+))|actor\/[\w:]+\/did\.json)$/
 const MAX_CARD_RESPONSE_BYTES = 1 << 20
+const selectOtherProcesses = 'SELECT address FROM cluster_process WHERE id <> ? AND address IS NOT NULL AND expires > now()'
 
 const NO_NODE_BACKUPS = 'Back up a cluster with PostgreSQL’s own tools, or one account at a time.'
 /** For methods that change one machine, which would leave the processes unlike each other. */
@@ -80,15 +82,23 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
         .filter(which)
         .map((method) => `${addressOf(method).verb} ${addressOf(method).path.replaceAll(/\{(\w+)\}/g, ':$1')}`),
     )
+  async function findSuccessor(): Promise<string | null> {
+    const others = await store.reader
+      .all<{ address: string }>(selectOtherProcesses, [cluster.shared.holder])
+      .catch(ignoreErrors('unavailable'))
+    return await link.firstReady(others?.map(({ address }) => address) ?? [])
+  }
   const router = createRouter({
     ...createAddressing(store, aliases, devices.nodeKey),
     link,
+    findSuccessor,
     hold: residency.hold,
     isServed: host.isServed,
     runTask: host.runTask,
     first: store.first.did,
     nodeRoutes: routesOf(({ scope, callers }) => scope === 'node' || callers === 'open'),
     accountRoutes: routesOf(({ callers }) => callers !== 'open'),
+    streamRoutes: routesOf(({ kind }) => kind === 'events').add(`POST ${PICKUP_PATH}`),
     async readPublicly(isRunning, work) {
       const generation = store.generation()
       if (replica) await replica.preferReplica(() => isRunning() && store.generation() === generation, work)
@@ -190,7 +200,11 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
       })
       await cluster.membership.advertise(await link.listen(config.clusterListen))
       residency.start()
-      closing.push(() => residency.stop())
+      // This is the first step of closing, so the ports are still open.
+      closing.push(() => {
+        host.retire(findSuccessor)
+        return router.stop(residency.stop)
+      })
     },
   }
 }

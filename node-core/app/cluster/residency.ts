@@ -1,4 +1,5 @@
 /** Decides which accounts this process keeps open: those in use, and those with work that no process is doing. */
+import { setTimeout } from 'node:timers/promises'
 import { Gauge, type Registry } from '@prometheus-io/client'
 import type { Did } from '../../contract/ids.ts'
 import { HeldElsewhere, WorkerAway } from '../../ports/cluster.ts'
@@ -10,6 +11,11 @@ import type { ClusterStore } from './store.ts'
 const MAX_OPEN = 2000
 const ADOPTIONS_PER_TICK = 50
 const TICKS_PER_LEASE = 2
+/** The time that running requests have to finish in a planned stop. Their accounts' new requests wait meanwhile. */
+const STOP_GRACE_MS = 10_000
+const STOP_POLL_MS = 10
+/** Accounts that a stop closes at a time, besides those for which a request waits. */
+const STOP_BATCH = 16
 
 /**
  * Accounts whose process went away, and closed accounts with a delivery that is due. They are picked at random, because those of a
@@ -43,6 +49,10 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   const { clock, keyring, reader, config } = store
   const { leases, membership } = cluster
   const uses = new Map<Did, Use>()
+  /** Requests in progress that address no account. */
+  const unaddressed = new Set<() => void>()
+  /** Set by a planned stop. Aborts when running requests are no longer waited for. */
+  let grace: AbortSignal | undefined
   const tasks = store.scheduler.scope('managing open accounts')
 
   function touch(did: Did): Use {
@@ -82,6 +92,14 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
     if (membership.isSettled()) await adopt()
   }
 
+  /** Closes an account once its running requests have finished. A request that may have created it counts too. */
+  async function handOver(did: Did, deadline: AbortSignal): Promise<void> {
+    const isBusy = (): boolean => Boolean(uses.get(did)?.holds.size) || unaddressed.size > 0
+    while (keyring.has(did) && isBusy() && !deadline.aborted) await setTimeout(STOP_POLL_MS)
+    for (const cut of uses.get(did)?.holds ?? []) cut()
+    await host.close(did)
+  }
+
   store.onCommit((id) => keyring.has(id) && touch(keyring.get(id).did))
   store.onClose(({ did }) => uses.get(did)?.holds.size || uses.delete(did))
   membership.onLoss(async (ids) => {
@@ -107,11 +125,17 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   return {
     /**
      * Opens an account and keeps it open until the returned function is called. `cut` is called if its lease is lost.
-     * Errors: `HeldElsewhere`, `not-found`, `unavailable`.
+     * During a stop it waits until the account has left. Errors: `HeldElsewhere`, `not-found`, `unavailable`.
      */
-    async hold(did: Did, cut: () => void): Promise<() => void> {
-      do await host.open(did)
-      while (!host.isServed(did))
+    async hold(did: Did | undefined, cut: () => void): Promise<() => void> {
+      if (!did) {
+        if (!grace) unaddressed.add(cut)
+        return () => unaddressed.delete(cut)
+      }
+      do {
+        if (grace) await handOver(did, grace)
+        await host.open(did)
+      } while (grace || !host.isServed(did))
       const { holds } = touch(did)
       holds.add(cut)
       return () => {
@@ -125,6 +149,13 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
       // Backing off would delay taking over the accounts of a process that died.
       tasks.repeat('tick', { everyMs, firstMs: everyMs }, () => tick().catch(store.failed('managing open accounts')))
     },
-    stop: tasks.stop,
+    /** Gives up every account, so that the other processes serve them. */
+    async stop(): Promise<void> {
+      const deadline = AbortSignal.timeout(STOP_GRACE_MS)
+      grace = deadline
+      await tasks.stop()
+      const dids = keyring.accounts.map(({ did }) => did)
+      while (dids.length > 0) await Promise.all(dids.splice(0, STOP_BATCH).map((did) => handOver(did, deadline)))
+    },
   }
 }

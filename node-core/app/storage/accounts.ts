@@ -50,7 +50,9 @@ export interface Accounts extends AccountHost {
   isServed(did: Did): boolean
   /** Closes every account, including those that are opening. */
   closeAll(): Promise<void>
-  /** Runs a task that another process sent. */
+  /** In a cluster: opens no more accounts, and names the successor as their holder. Any process may then adopt a closed one. */
+  retire(findSuccessor: () => Promise<string | null>): void
+  /** Runs a task in the process that holds the account. */
   runTask(name: string, did: Did, input: unknown): Promise<unknown>
 }
 
@@ -60,6 +62,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   const served = new Set<Did>()
   const running = new Set<Promise<unknown>>()
   const tasks = new Map<string, (account: OpenAccount, input: never) => Promise<unknown>>()
+  let findSuccessor: (() => Promise<string | null>) | undefined
 
   function exclusive<T>(did: Did, work: () => Promise<T>): Promise<T> {
     const done = locked(did, work).finally(() => running.delete(done))
@@ -76,7 +79,8 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   }
   /** After a loss the leases stay, which marks their accounts as having unfinished work. */
   async function release(account: number): Promise<void> {
-    if (cluster?.membership.isValid()) await cluster.release(account).catch(store.failed('releasing a lease'))
+    if (!cluster?.membership.isValid()) return
+    await (findSuccessor ? cluster.leases.abandon(account) : cluster.release(account)).catch(store.failed('releasing a lease'))
   }
 
   async function start(account: OpenAccount): Promise<void> {
@@ -127,6 +131,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   async function open(did: Did): Promise<OpenAccount> {
     if (keyring.has(did)) return keyring.get(did)
     const { id } = await rowOf(did)
+    if (findSuccessor) throw new HeldElsewhere(await findSuccessor())
     await acquire(id)
     try {
       // The previous holder may have changed the device key or removed the account.
@@ -152,7 +157,14 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   async function runTask(name: string, did: Did, input: unknown): Promise<unknown> {
     const run = tasks.get(name)
     if (!run) throw new VivimError('not-found')
-    return await run(await ensureOpen(did), input as never)
+    let account: OpenAccount
+    try {
+      account = await ensureOpen(did)
+    } catch (error) {
+      if (!(error instanceof HeldElsewhere && error.address)) throw error
+      return await remote(error.address, name, did, input)
+    }
+    return await run(account, input as never)
   }
 
   async function remove(did: Did): Promise<void> {
@@ -199,6 +211,9 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
       await Promise.allSettled(running)
       await Promise.all(keyring.accounts.map(({ did }) => exclusive(did, () => close(did))))
     },
+    retire(find) {
+      findSuccessor = find
+    },
     async remove(did) {
       await cluster?.membership.ensureValid()
       await exclusive(did, () => remove(did))
@@ -212,16 +227,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
     ownerOf: async (id) => await cluster?.aliases.find('id', id),
     task<Input, Output>(name: string, run: (account: OpenAccount, input: Input) => Promise<Output>) {
       tasks.set(name, run)
-      return async (did: Did, input: Input) => {
-        let account: OpenAccount
-        try {
-          account = await ensureOpen(did)
-        } catch (error) {
-          if (!(error instanceof HeldElsewhere && error.address)) throw error
-          return (await remote(error.address, name, did, input)) as Output
-        }
-        return await run(account, input)
-      }
+      return async (did: Did, input: Input) => (await runTask(name, did, input)) as Output
     },
   }
 }

@@ -40,6 +40,16 @@ const TIMEOUT_MS = 30_000
 const MAX_HEADERS = 200
 /** Node supports external pre-shared keys reliably only up to TLS 1.2. The suite has forward secrecy. */
 const suite = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' } as const
+const PROBE_TIMEOUT_MS = 5000
+const internalHop: Hop = {
+  remoteAddress: '0.0.0.0',
+  localAddress: undefined,
+  encrypted: false,
+  local: false,
+  internal: true,
+  byContent: false,
+  hops: 0,
+}
 const perConnection = ['connection', 'keep-alive', 'expect', 'upgrade']
 
 /**
@@ -132,15 +142,7 @@ export function createLink(key: Buffer, logger: Logger) {
     /** Sends a request for the public URL to this process, which routes it. Errors: `peer-unreachable`, `too-large`. */
     async requestSelf(url: URL, { body, headers, limit, timeout = TIMEOUT_MS, signal }: HttpRequest): Promise<HttpResponse> {
       if (!own) throw new VivimError('peer-unreachable', 'The node is not listening.')
-      const hop: Hop = {
-        remoteAddress: '0.0.0.0',
-        localAddress: undefined,
-        encrypted: url.protocol === 'https:',
-        local: false,
-        internal: true,
-        byContent: false,
-        hops: 0,
-      }
+      const hop: Hop = { ...internalHop, encrypted: url.protocol === 'https:' }
       const given = typeof headers === 'function' ? await headers(url) : headers
       const { request, response } = start(own, {
         method: body === undefined ? 'GET' : 'POST',
@@ -159,6 +161,18 @@ export function createLink(key: Buffer, logger: Logger) {
           ? cause
           : new VivimError('peer-unreachable', undefined, { cause })
       }
+    },
+
+    /** The first of these processes to answer that it is ready, or null. One that is stopping or has died does not. */
+    firstReady(addresses: readonly string[]): Promise<string | null> {
+      const probe = async (address: string): Promise<string> => {
+        const headers = { [HEADER]: JSON.stringify(internalHop) }
+        const { request, response } = start(address, { path: '/readyz', headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })
+        request.end()
+        if ((await response).resume().statusCode !== 200) throw new VivimError('unavailable')
+        return address
+      }
+      return Promise.any(addresses.map(probe)).catch(() => null)
     },
 
     /** Runs an account's task in the process at `address`. */

@@ -1,6 +1,7 @@
 /**
  * Runs each request in the process that holds its account. A request with a token is routed before its body is read, so
  * uploads and streams pass through. An anonymous request is routed after its rate limit, by its path or body.
+ * A process that is stopping starts no request: it forwards each one, so no request ever needs to be sent twice.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
@@ -13,6 +14,7 @@ import { asDid, type Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import { commonHeaders } from '../headers.ts'
 import type { Hop, Link } from './link.ts'
+import { createTraffic } from './traffic.ts'
 
 export interface AnonymousRequest {
   /** The route's pattern. */
@@ -34,6 +36,8 @@ export interface Router {
   isProxied(request: IncomingMessage): boolean
   /** Whether an account of this cluster made the request. */
   isInternal(request: FastifyRequest): boolean
+  /** Ends the streams, runs `handOver`, and keeps forwarding until requests no longer arrive. */
+  stop(handOver: () => Promise<void>): Promise<void>
 }
 interface RouterDeps {
   link: Link
@@ -42,19 +46,26 @@ interface RouterDeps {
   /** Methods that concern no account, and methods that need a caller, as `VERB /path`. */
   nodeRoutes: ReadonlySet<string>
   accountRoutes: ReadonlySet<string>
+  /** Routes whose answer stays open. */
+  streamRoutes: ReadonlySet<string>
   ofToken(token: string): Promise<Did | undefined>
   ofAnonymous(request: AnonymousRequest): Promise<Did | undefined>
-  hold(account: Did, cut: () => void): Promise<() => void>
+  /** Without an account, it keeps every account here during a stop, because the request may create one. */
+  hold(account: Did | undefined, cut: () => void): Promise<() => void>
+  /** The address of another process that is ready, or null. */
+  findSuccessor(): Promise<string | null>
   isServed(account: Did): boolean
   runTask(name: string, account: Did, input: unknown): Promise<unknown>
   /** Runs `work`, which may read from a replica while `isRunning`. */
   readPublicly(isRunning: () => boolean, work: () => void): Promise<void>
 }
 
-/** A lease can move while a request is on its way. */
-const MAX_HOPS = 3
+/** A lease can move while a request is on its way, and each process that is stopping adds two hops. */
+const MAX_HOPS = 8
 /** These concern no account, and have no rate limit that would bound the accounts that they open. */
 const unlimitedRoutes = ['/*', '/healthz', '/readyz']
+/** These describe the process that is asked. */
+const processRoutes = ['/healthz', '/readyz', '/metrics']
 const publicReads = /^\/(actor\/|@|\.well-known\/webfinger)/
 
 const bearerOf = ({ headers }: IncomingMessage): string | undefined =>
@@ -65,6 +76,8 @@ export function createRouter(deps: RouterDeps): Router {
   const { link } = deps
   const proxied = new WeakMap<IncomingMessage, Hop>()
   const addressed = new WeakMap<IncomingMessage, Did>()
+  const traffic = createTraffic()
+  let isStopping = false
   let localSockets = new WeakSet<Socket>()
   let upgrade: Upgrade | undefined
 
@@ -89,7 +102,11 @@ export function createRouter(deps: RouterDeps): Router {
   }
 
   /** Returns the holder if it is another process. An unknown account is left for the handler to refuse. */
-  async function hold(account: Did, connection: ServerResponse | Duplex, cut: () => void): Promise<HeldElsewhere | undefined> {
+  async function hold(
+    account: Did | undefined,
+    connection: ServerResponse | Duplex,
+    cut: () => void,
+  ): Promise<HeldElsewhere | undefined> {
     try {
       const release = await deps.hold(account, cut)
       if (connection.destroyed) release()
@@ -106,6 +123,8 @@ export function createRouter(deps: RouterDeps): Router {
     const { body: parsed } = request
     const body = !byContent ? undefined : Buffer.isBuffer(parsed) ? parsed : Buffer.from(JSON.stringify(parsed) ?? '')
     const send = async (): Promise<void> => {
+      // The client may have left while its request waited.
+      if (response.destroyed) return
       const [address, hop] = nextHop(request.raw, holder, byContent)
       await link.proxy(address, request.raw, response, hop, body)
     }
@@ -114,11 +133,21 @@ export function createRouter(deps: RouterDeps): Router {
 
   /** Returns true if the request runs here. */
   async function place(request: FastifyRequest, reply: FastifyReply, account: Did | undefined, byContent: boolean) {
-    if (!account) return true
-    const holder = await hold(account, reply.raw, () => reply.raw.headersSent && reply.raw.destroy())
+    // During a stop, a second hold would wait for the first.
+    if (addressed.has(request.raw) && [undefined, addressed.get(request.raw)].includes(account)) return true
+    const holder = await hold(account, reply.raw, () => (reply.raw.headersSent || isStopping) && reply.raw.destroy())
     if (holder) proxy(request, reply, holder, byContent)
-    else if (deps.isServed(account)) addressed.set(request.raw, account)
+    else if (account && deps.isServed(account)) addressed.set(request.raw, account)
     return !holder
+  }
+
+  /** Routes a request before its body is read. Returns true if it continues here. */
+  async function placeByCaller(request: FastifyRequest, reply: FastifyReply): Promise<boolean> {
+    const account = await callerOf(request)
+    if (account) return await place(request, reply, account, false)
+    const successor = isStopping && !localSockets.has(request.raw.socket) && (await deps.findSuccessor())
+    if (successor) proxy(request, reply, new HeldElsewhere(successor), false)
+    return !successor
   }
 
   async function callerOf(request: FastifyRequest): Promise<Did | undefined> {
@@ -151,13 +180,22 @@ export function createRouter(deps: RouterDeps): Router {
   return {
     isProxied: (request) => proxied.has(request),
     isInternal: ({ raw }) => proxied.get(raw)?.internal === true,
+    async stop(handOver) {
+      isStopping = true
+      traffic.endStreams()
+      await handOver()
+      if (await deps.findSuccessor()) await traffic.untilQuiet()
+      traffic.endStreams()
+    },
     attach(app, sockets) {
       localSockets = sockets
       app.addHook('onRequest', (request, reply, done) => {
+        if (isStopping) reply.raw.setHeader('connection', 'close')
+        if (processRoutes.includes(request.routeOptions.url ?? '')) return done()
+        if (deps.streamRoutes.has(routeOf(request))) traffic.addStream(reply.raw)
+        else traffic.addRequest(reply.raw)
         if (proxied.get(request.raw)?.byContent) return done()
-        callerOf(request)
-          .then((account) => place(request, reply, account, false))
-          .then((here) => here && done(), done)
+        placeByCaller(request, reply).then((here) => here && done(), done)
       })
       app.addHook('preHandler', (request, reply, done) => {
         const { params, query, body, method, routeOptions } = request
@@ -189,6 +227,7 @@ export function createRouter(deps: RouterDeps): Router {
     upgrades(accept, check) {
       upgrade = (request, socket, head) => {
         socket.on('error', () => socket.destroy())
+        traffic.addStream(socket)
         Promise.resolve(request)
           .then(check)
           .then(() => routeUpgrade(request, socket, head, accept))
