@@ -22,6 +22,8 @@ interface ProblemListDeps {
 /** Shorter than the time for which a relay keeps the mail between computers. */
 const NOT_SYNCED_MS = 14 * DAY
 const SERVER_BACKUP_MS = 7 * DAY
+/** Saving a sheet deletes the node's copy of the phrase, and a file in a container would be lost with the container. */
+const SAVE_PHRASE_IN_CONTAINER = 'Run “vivim account phrase”, write the words down, and run “vivim account confirm”.'
 
 /** The sample can be imported again. */
 async function hasSomethingToLose(call: ApiCall): Promise<boolean> {
@@ -90,10 +92,14 @@ export function createProblemList(
     const subject = snapOf(await realpath(config.dataDirectory))
     return subject ? [{ kind: 'data-folder-in-snap', subject }] : []
   })
+  const actionFor = (kind: UserProblem['kind']): string =>
+    kind === 'phrase-unconfirmed' && config.isInContainer ? SAVE_PHRASE_IN_CONTAINER : problemKinds[kind].action
   return {
     handlers: {
       async 'problems.list'(input, { account }) {
-        const isBackedUp = await isBackedUpByServer(apiOf(account), clock.now()).catch(() => false)
+        // A cluster has no backup schedule. Its operator backs up the database.
+        const isBackedUp =
+          config.databaseUrl !== undefined || (await isBackedUpByServer(apiOf(account), clock.now()).catch(() => false))
         const all = (await problems.list(account)).filter(({ kind }) => kind !== 'no-backup' || !isBackedUp)
         const faults = all.filter(({ kind }) => !problemKinds[kind].isPrecaution)
         // A library that is too damaged to be counted must still get its list.
@@ -105,7 +111,7 @@ export function createProblemList(
             cause,
             since,
             text: describeProblem({ kind, subject, cause }),
-            action: problemKinds[kind].action.replaceAll(/“vivim [^”]+/g, (line) => line + optionsFor(account)),
+            action: actionFor(kind).replaceAll(/“vivim [^”]+/g, (line) => line + optionsFor(account)),
           })),
           next: null,
         }

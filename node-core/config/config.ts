@@ -305,6 +305,8 @@ export interface Config extends Settings {
   readonly credentialsDirectory: string | undefined
   readonly deviceName: string
   readonly deviceKind: 'desktop' | 'server'
+  /** A container's files usually end with it. */
+  readonly isInContainer: boolean
   readonly version: string
   readonly agentFolders: AgentFolders
   /** The words that start the `vivim` command, with absolute paths. */
@@ -393,6 +395,7 @@ export function readConfig(
     credentialsDirectory: env.CREDENTIALS_DIRECTORY,
     deviceName: parsed.deviceName ?? hostname(),
     deviceKind: desktop ? 'desktop' : 'server',
+    isInContainer: Boolean(env.container || env.KUBERNETES_SERVICE_HOST),
     version: version ?? '0.10.0',
     agentFolders: agentFolders(env, platform),
     cliCommand: cliCommand(env),

@@ -41,6 +41,7 @@ it('verifies the accounts that are closed or that another process holds', async 
 
 it('does not advise a command that a cluster refuses', async () => {
   expect(JSON.stringify(await hosted.call('network.check', {}))).not.toContain('vivim connect')
+  expect(JSON.stringify(await hosted.call('problems.list', { all: true }))).not.toContain('vivim backups')
 })
 
 it('opens a closed account to delete its expired period keys', async () => {

@@ -21,6 +21,10 @@ export async function saveSheet(context: Context, node: NodeClient, path: string
   await refuseExisting(path)
   const { phrase } = await node.call('account.phrase', {}, signal)
   const { folder } = await node.call('backups.schedule', {}, signal)
+  if (context.config().isInContainer) {
+    terminal.say('This is a container. Unless that folder is mounted from outside, the only copy of the phrase ends with it.')
+    if (terminal.interactive && !(await agrees(context, 'Save it there anyway?'))) return false
+  }
   if (isBesideBackups(join(await real(dirname(path)), basename(path)), folder && (await real(folder)))) {
     terminal.say('That is beside your backups. Whoever gets both can read everything, and one accident loses both.')
     if (terminal.interactive && !(await agrees(context, 'Save it there anyway?'))) return false
