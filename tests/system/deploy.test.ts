@@ -39,7 +39,7 @@ interface ComposeService {
 describe('the Docker Compose deployment', () => {
   const variables = { VIVIM_DOMAIN: 'vivim.example.org', DATABASE_PASSWORD: 'one', ADMIN_PASSWORD: 'two' }
   const config = async (file: string, env: Record<string, string>): Promise<Record<string, ComposeService>> => {
-    const { stdout } = await run('docker-compose', ['--file', file, 'config', '--format', 'json'], {
+    const { stdout } = await run('docker-compose', ['--file', file, '--profile', 'setup', 'config', '--format', 'json'], {
       HOME: testFolder(),
       ...env,
     })
@@ -47,7 +47,7 @@ describe('the Docker Compose deployment', () => {
   }
 
   it.for([
-    { file: 'compose.yaml', nodes: 2, published: ['caddy'] },
+    { file: 'compose.yaml', nodes: 3, published: ['caddy'] },
     { file: 'cluster/compose.yaml', nodes: 3, published: ['haproxy'] },
     { file: 'citus/compose.yaml', nodes: 2, published: ['caddy'] },
   ])(

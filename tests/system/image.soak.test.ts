@@ -99,6 +99,7 @@ it('builds an image that passes the self-test as its own user, and runs the Comp
       ...['nsenter', `--net=/run/netns/${namespace}`, ...buildah, 'run', '--isolation=chroot', `--cap-drop=${cap_drop.join()}`],
       ...Object.entries(environment).map(([variable, value]) => `--env=${variable}=${value}`),
       ...[...tmpfs, ...volumes.map(({ target }) => target)].map((target) => mount(target)),
+      ...(name === 'node' ? [mount('/turn/secret', 'a TURN secret for this test')] : []),
       ...secrets.map(({ source }) => mount(`/run/secrets/${source}`, 'a passphrase for this test\n')),
       container,
       '--',

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, systemClock, systemRandom } from '../../adapters/clock.ts'
-import { replaceFile } from '../../adapters/durable-file.ts'
+import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import { isMissing } from '../../adapters/optional-file.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { listenForIngress } from '../../adapters/tunnel/ingress.ts'
@@ -34,7 +34,9 @@ export interface RunningRelay extends AsyncDisposable {
   readonly url: string
 }
 
-const relayDirectory = (config: Config): string => join(config.dataDirectory, 'relay')
+type RelayPlace = Pick<Config, 'dataDirectory'>
+
+const relayDirectory = (config: RelayPlace): string => join(config.dataDirectory, 'relay')
 
 /** The peer host of a node or a relay. libp2p is loaded when it first starts. */
 export function createHost({ config, clock, failed, scheduler, instance }: RoleContext & ContextWith<'instance'>): PeerHost {
@@ -83,11 +85,12 @@ export async function openRelayServices(context: RoleContext, closing: CleanupSt
 }
 
 /** Like an SSH host key, this key only identifies the server, so it is stored without a passphrase. */
-async function openRelayKey(config: Config): Promise<FeatureContext['instance']> {
+export async function openRelayKey(config: RelayPlace): Promise<FeatureContext['instance']> {
   const path = join(relayDirectory(config), 'key')
   const seed = await readFile(path).catch(async (error: unknown) => {
     if (!isMissing(error)) throw error
     const fresh = systemRandom(32)
+    await makeFolder(relayDirectory(config))
     await replaceFile(path, fresh)
     return fresh
   })

@@ -35,6 +35,7 @@ import { doctorNetworkCommand } from './server/doctor-network.ts'
 import { hostingCommands } from './server/hosting.ts'
 import { moveDatabaseCommand } from './server/move-database.ts'
 import { peersCommand } from './server/peers.ts'
+import { relaySetupCommand } from './server/relay-setup.ts'
 import { restoreCommand } from './server/restore.ts'
 import { selfTestCommand } from './server/self-test.ts'
 import { serveCommand } from './server/serve.ts'
@@ -115,6 +116,7 @@ export const topics: readonly Topic[] = [
     title: 'Network and server',
     commands: [
       peersCommand,
+      relaySetupCommand,
       ...tunnelCommands,
       ...deliveryCommands,
       ...domainCommands,

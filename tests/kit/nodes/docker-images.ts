@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, normalize } from 'node:path'
 import { promisify } from 'node:util'
 import { programPath } from '../../../resources/cluster/service.ts'
 import { filesIn } from '../../../resources/package/stage.mjs'
@@ -82,6 +82,24 @@ export async function currentImage(docker: Docker, folder: string): Promise<stri
     await docker('rmi', '--force', earlier)
   await build(docker, checkout, folder, image)
   return image
+}
+
+/** Stands in for an official image, with a program of this machine and its libraries. `changes` are lines of a Containerfile. */
+export async function programImage(
+  docker: Docker,
+  folder: string,
+  image: string,
+  name: string,
+  changes: string[],
+): Promise<void> {
+  const [program, tarball] = [programPath(name), join(folder, `${name}.tar`)]
+  // The shell's libraries include the loader, which ldd leaves out for a program that needs nothing else.
+  const libraries = (await run('ldd', [program, '/bin/sh'])).stdout.match(/\/\S+(?= \()/g) ?? []
+  const files = [program, ...libraries].map((path) => normalize(path))
+  await run('tar', ['--dereference', '--hard-dereference', '-cf', tarball, ...files])
+  const lines = [`ENTRYPOINT ["${program}"]`, ...changes].flatMap((change) => ['--change', change])
+  if (await has(docker, image)) await docker('rmi', '--force', image)
+  await docker('import', ...lines, tarball, image)
 }
 
 /** Call `requires(context, 'release')` first. */

@@ -1,6 +1,6 @@
 /**
  * A real Docker engine on a host of a test's internet (Linux with cgroup v1, as root). Its mounts, processes and firewall rules
- * exist only in its own namespaces. Its images are kept between runs, so only one engine can run at a time.
+ * exist only in its own namespaces. Its images are kept between runs, so a second engine waits until the first has stopped.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -54,7 +54,7 @@ export async function startDocker(
   const override = { name: 'vivim', services: { vivim: { environment, volumes: ['./authority.pem:/authority.pem:ro'] } } }
   writeFileSync(join(folder, 'compose.override.yaml'), JSON.stringify(override))
   // The daemons write to /run, /etc and /opt. A new mount of the cgroups keeps the containers below the test's own.
-  const script = `mount --make-rprivate /; mount -t tmpfs tmpfs /run
+  const script = `echo started; mount --make-rprivate /; mount -t tmpfs tmpfs /run
     for top in etc opt; do
       mkdir -p "$HOME/$top/upper" "$HOME/$top/work"
       mount -t overlay overlay -o "lowerdir=/$top,upperdir=$HOME/$top/upper,workdir=$HOME/$top/work" /$top
@@ -66,12 +66,14 @@ export async function startDocker(
     dockerd --config-file "$HOME/daemon.json" --data-root "$0" --exec-root /run/docker -H "$DOCKER_HOST" --cgroup-parent /vivim &
     read -r _ || true
     kill $!; wait; rmdir /sys/fs/cgroup/*/vivim`
-  const line = ['unshare', '-mpfC', '--mount-proc', '--kill-child', 'sh', '-ec', script, keptFolder('vivim-docker')]
-  const daemon = host.start(line, env)
+  const kept = keptFolder('vivim-docker')
+  const line = ['unshare', '-mpfC', '--mount-proc', '--kill-child', 'sh', '-ec', script, kept]
+  const daemon = host.start(['flock', '--no-fork', kept, ...line], env)
   let said = ''
   daemon.stderr?.on('data', (text) => {
     said += text
   })
+  await new Promise((resolve) => daemon.once('exit', resolve).stdout?.once('data', resolve))
   const removeContainers = async (): Promise<void> => {
     for (const id of (await docker('ps', '--all', '--quiet')).split('\n').filter(Boolean)) await docker('rm', '-fv', id)
   }

@@ -13,7 +13,7 @@ export const option = (key: keyof Settings, value: string, summary: string, pars
     summary,
     takes: textThat(settingExpectations[key], (text) => settings.shape[key].safeParse(parse(text)).success),
   }) as const
-const repeatable = (key: keyof Settings, value: string, summary: string) =>
+export const repeatable = (key: keyof Settings, value: string, summary: string) =>
   ({ ...option(key, value, summary, (text) => [text]), multiple: true }) as const
 
 export const networkOptions = {
