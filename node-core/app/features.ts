@@ -230,12 +230,16 @@ export const features = socialFeatures
     create: async (context, { delivery, mail, membership, renewal: { replaceKey } }) =>
       (await import('../social/copies/index.ts')).createCopies(context, { delivery, mail: mail.marks, membership, replaceKey }),
   })
+  .add('newcomers', {
+    create: async (context, { hosting, dispatch }) =>
+      (await import('./newcomers.ts')).createNewcomers(context, { hosting, apiOf: (account) => internalApi(dispatch(), account) }),
+  })
   .add('homeServer', {
-    create: async (context, { store, sync, devices: { lan }, hosting, renewal: { reauthorized }, dispatch }) =>
+    create: async (context, { store, sync, devices: { lan }, newcomers, renewal: { reauthorized }, dispatch }) =>
       (await import('./home-server/serving.ts')).createServing(context, {
         account: store.first.did,
         apiOf: (account) => internalApi(dispatch(), account),
-        hosting,
+        newcomers,
         lan,
         reauthorized,
         lacksContent: async () => (await sync.lacking(store.first.id)) > 0,

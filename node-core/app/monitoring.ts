@@ -15,10 +15,11 @@ const trackedMethods: ReadonlyMap<string, Operation> = new Map([
   ['auth.refresh', 'sign-in'],
   ['auth.renew', 'sign-in'],
   ['pairings.claim', 'sign-in'],
+  ['hosting.sign-up', 'sign-up'],
   ['sync.exchange', 'sync'],
 ])
 
-/** Records the outcome of sign-ins and incoming sync requests. */
+/** Records the outcome of sign-ups, sign-ins and incoming sync requests. */
 export const trackCalls = (dispatch: Dispatch, { track }: Operations): Dispatch => ({
   ...dispatch,
   call(...args) {

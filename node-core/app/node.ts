@@ -216,7 +216,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
       await Promise.all([closeServers(servers), http?.then((opened) => opened.close())])
     })
     if (port) address = (await (await openHttp()).listen()).url
-    store.operations.logTo((fields, message) => logger.error(fields, message))
+    store.operations.logTo(logger)
     const digest = network === 'all' ? undefined : settingsDigest(config)
     const handle: Handler = (request, response) => {
       if (digest) response.setHeader(OFFLINE_HEADER, digest)

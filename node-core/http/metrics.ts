@@ -1,5 +1,6 @@
 /** Prometheus metrics. Labels never contain addresses, accounts or content. */
 import { Counter, collectDefaultMetrics, Histogram, Registry } from '@prometheus-io/client'
+import { collectEventLoopLag } from './event-loop-lag.ts'
 
 export type Metrics = ReturnType<typeof createMetrics>
 /** Records a completed request and its duration. */
@@ -12,15 +13,16 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1
 
 /**
  * By default the event loop's delay is sampled every 10 ms and its utilization every 100 ms, which would keep an idle machine
- * awake. The second has no switch, so its timer gets the longest interval and its metrics are removed.
+ * awake. Neither has a switch, so their timers get the longest interval. The first is replaced, and the second is removed.
  */
 function collectProcessMetrics(): void {
   collectDefaultMetrics({
     register: processMetrics,
-    eventLoopMonitoringPrecision: 1000,
+    eventLoopMonitoringPrecision: LONGEST_TIMER_MS,
     eventLoopUtilizationTimeout: LONGEST_TIMER_MS,
   })
   for (const kind of ['summary', 'histogram']) processMetrics.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`)
+  collectEventLoopLag(processMetrics)
 }
 
 export function createMetrics() {

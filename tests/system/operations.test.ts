@@ -13,6 +13,7 @@ import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
+import { signUp } from '../kit/nodes/hosting.ts'
 import { requires } from '../kit/requires.ts'
 
 let machine: Machine
@@ -43,6 +44,14 @@ it('records a failed import, backup and sign-in in the log and in /metrics, with
   }
   expect(metrics).toMatch(/vivim_storage_database_bytes [1-9].*vivim_storage_full 0.*vivim_sync_lag_events 0/s)
   expect(output).not.toMatch(/walnut|did:key|#link=/)
+})
+
+it('logs a sign-up without the invite’s note or the account', async () => {
+  const { code } = (await machine.done(['hosting', 'invite', '--note', 'walnut', '--json'])).json()
+  const { did } = await signUp(origin, code)
+  await expect.poll(() => output).toContain('"operation":"sign-up"')
+  expect(output).not.toMatch(/walnut|did:key/)
+  await machine.done(['hosting', 'delete', did, '--yes'])
 })
 
 it('adds a shell-quoted --data option to the CLI commands that it suggests when the node has a custom data directory', async (test) => {

@@ -1,24 +1,20 @@
 /** The other people on a home server. A code from the owner's computer gives an account, the owner as a friend, and a circle. */
 import type { ApiCall } from '../../assistants/host.ts'
-import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { HouseholdMember, PersonCode } from '../../contract/api/servers.ts'
 import { DAY } from '../../contract/durations.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { withFreeHandle } from '../../contract/social/free-handle.ts'
-import type { Hosting, SignUp } from '../../operations/hosting/hosting.ts'
+import type { Newcomers } from '../newcomers.ts'
 
 const CODE_MS = DAY
-const MAX_OPEN_CODES = 30
 /** The report names this many people. */
 const MAX_LISTED = 50
 
 interface HouseholdDeps {
   owner: Did
   apiOf(account: Did): ApiCall
-  hosting: Pick<Hosting, 'onSignUp'>
-  onJoined(): void
+  newcomers: Pick<Newcomers, 'befriend'>
   /** The people as a server last reported them. */
   reported(): Promise<HouseholdMember[]>
 }
@@ -30,34 +26,11 @@ export interface Household {
 }
 
 export function createHousehold(
-  context: ContextWith<'clock' | 'failed' | 'storage'>,
-  { owner, apiOf, hosting, onJoined, reported }: HouseholdDeps,
+  context: ContextWith<'clock'>,
+  { owner, apiOf, newcomers, reported }: HouseholdDeps,
 ): Household {
   const { clock } = context
   const call: ApiCall = (name, input) => apiOf(owner)(name, input)
-  /** By the id of the code. */
-  const invited = createCache<{ circle: string | null }>(context, {
-    name: 'servers.invited',
-    source: 'none',
-    subject: 'none',
-    time: () => clock.now(),
-    limits: () => ({ items: MAX_OPEN_CODES, bytes: Infinity, age: 2 * CODE_MS }),
-  })
-
-  async function welcome({ account, invite, name }: SignUp): Promise<void> {
-    const plan = await invited.get(owner, invite)
-    if (!plan || name === undefined) return
-    await invited.delete(owner, invite)
-    const asMember = apiOf(account)
-    await withFreeHandle(name, (handle) => asMember('profile.set', { name, handle }))
-    // The circle may have been deleted since the code was made.
-    const withCircle = plan.circle
-      ? await call('invites.create', { circle: plan.circle, earlierPosts: true }).catch(ignoreErrors('not-found'))
-      : undefined
-    await asMember('invites.accept', { text: (withCircle ?? (await call('invites.create', {}))).link })
-  }
-  // The account exists whatever fails here, and an ordinary invite can still connect the two.
-  hosting.onSignUp((signUp) => welcome(signUp).catch(context.failed('connecting a new person with the owner')).then(onJoined))
 
   return {
     async list(lastBackup) {
@@ -78,10 +51,8 @@ export function createHousehold(
       )
     },
     async invite(circle) {
-      if (circle !== undefined && (await call('circles.get', { circle })).role !== 'owner')
-        throw new VivimError('not-found', 'You own no such circle.')
-      const { id, code, expires } = await call('hosting.create-invite', { quota: null, expires: clock.now() + CODE_MS })
-      await invited.put(owner, id, { circle: circle ?? null })
+      const { id, code, expires } = await call('hosting.create-invite', { circle, quota: null, expires: clock.now() + CODE_MS })
+      if (circle === undefined) await newcomers.befriend(id)
       return { code, expires }
     },
   }

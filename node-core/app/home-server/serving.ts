@@ -14,8 +14,8 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { canHaveFullAccess } from '../../contract/pairing.ts'
 import { problemKindOf } from '../../contract/problem-kinds.ts'
-import type { Hosting } from '../../operations/hosting/hosting.ts'
 import type { LanAccess } from '../network/lan-access.ts'
+import type { Newcomers } from '../newcomers.ts'
 import type { Renewal } from '../renewal.ts'
 import { ANSWER_MS, type Request } from './client.ts'
 import { createHousehold } from './household.ts'
@@ -39,14 +39,14 @@ interface ServingDeps extends Pick<Renewal, 'reauthorized'> {
   /** The operator's account. */
   account: Did
   apiOf(account: Did): ApiCall
-  hosting: Pick<Hosting, 'onSignUp'>
+  newcomers: Pick<Newcomers, 'befriend' | 'onJoined'>
   lan: Pick<LanAccess, 'tls'>
   lacksContent(): Promise<boolean>
 }
 
 export function createServing(
   context: ContextWith<'clock' | 'config' | 'failed' | 'instance' | 'problems' | 'random' | 'records' | 'scheduler' | 'storage'>,
-  { account, apiOf, hosting, lan, lacksContent, reauthorized }: ServingDeps,
+  { account, apiOf, newcomers, lan, lacksContent, reauthorized }: ServingDeps,
 ): Feature<Pick<typeof servers, 'servers.manage'>> {
   const { config, clock, instance } = context
   const { homeServer: address, homeServerBackups: folder } = config
@@ -63,12 +63,12 @@ export function createServing(
   const household = createHousehold(context, {
     owner: account,
     apiOf,
-    hosting,
-    onJoined() {
-      tasks.run('report', report)
-      if (address !== undefined) tasks.later('backup', BACKUP_AFTER_JOIN_MS, () => backUp().catch(ignoreErrors()))
-    },
+    newcomers,
     reported: async () => (await readServers(context, account)).flatMap(({ people }) => people ?? []),
+  })
+  newcomers.onJoined(() => {
+    tasks.run('report', report)
+    if (address !== undefined) tasks.later('backup', BACKUP_AFTER_JOIN_MS, () => backUp().catch(ignoreErrors()))
   })
   let nextKeys: FreshKeys | undefined
 

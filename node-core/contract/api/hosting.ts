@@ -2,11 +2,13 @@
 import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
+import { circleId } from '../social/policy.ts'
 import { bytes, count, cursor, did, label, limitOf, nothing, pageOf, time } from './fields.ts'
 import { MAX_NAME_LENGTH } from './social/people.ts'
 
 export const DEFAULT_QUOTA = 1_000_000_000
 export const DEFAULT_INVITE_DAYS = 7
+export const MAX_INVITE_CODES = 1000
 
 const phrase = z.string().max(500).describe('The 24-word recovery phrase.')
 const code = z.string().max(100)
@@ -22,6 +24,7 @@ export type HostingInvite = z.output<typeof invite>
 const hostedAccount = z
   .object({
     did,
+    handle: z.string().nullable().describe('Without the host. Null if the account has no profile, or cannot be opened.'),
     note,
     created: time,
     role: z.enum(['operator', 'user']),
@@ -54,7 +57,9 @@ export const hosting = defineMethods({
     summary: 'Fails unless an invite code can still be used. Does not use it.',
     ...anyone,
     input: z.strictObject({ code }),
-    output: nothing,
+    output: z.object({
+      circle: z.object({ name: z.string() }).optional().describe('The circle that a sign-up with a `name` joins.'),
+    }),
     errors: ['invite-invalid'],
   },
   'hosting.sign-up': {
@@ -70,7 +75,7 @@ export const hosting = defineMethods({
         .min(1)
         .max(MAX_NAME_LENGTH)
         .optional()
-        .describe('With a code from `servers.add-person`: the name for the profile.'),
+        .describe('With a code that has a circle, or one from `servers.add-person`: the name for the profile.'),
     }),
     output: signedUp,
     errors: ['invite-invalid', 'phrase-invalid', 'already-there'],
@@ -117,12 +122,13 @@ export const hosting = defineMethods({
       quota: quota.default(DEFAULT_QUOTA),
       uses: z.int().min(1).max(100_000).default(1).describe('How many accounts it can create.'),
       expires: time.optional().describe(`The default is in ${DEFAULT_INVITE_DAYS} days.`),
+      circle: circleId.optional().describe('A circle that you own. Each new user joins it as your friend, and gets your earlier posts in it.'),
     }),
     output: invite.extend({
       code: z.string(),
       link: z.string().describe('The sign-up page. Only a path and fragment if the node has no public URL.'),
     }),
-    errors: [],
+    errors: ['not-found'],
   },
   'hosting.invites': {
     http: 'GET /api/v1/hosting/invites',
@@ -142,7 +148,7 @@ export const hosting = defineMethods({
   },
   'hosting.accounts': {
     http: 'GET /api/v1/hosting/accounts',
-    summary: 'Lists accounts with their state and storage use, oldest first. For the operator.',
+    summary: 'Lists accounts with their handle, state and storage use, oldest first. For the operator.',
     ...operator,
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
     output: pageOf(hostedAccount),

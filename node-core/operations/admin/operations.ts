@@ -1,12 +1,13 @@
-/** Counts finished operations and logs failed ones. Only the operation's kind and an error code are recorded. */
+/** Counts and logs finished operations. Only the operation's kind and an error code are recorded. */
 
 import { Counter } from '@prometheus-io/client'
+import type { FeatureContext } from '../../base/feature.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 
-export type Operation = 'import' | 'backup' | 'sign-in' | 'sync'
-export type FailureLog = (fields: object, message: string) => void
+type Logger = FeatureContext['logger']
+export type Operation = 'import' | 'backup' | 'sign-up' | 'sign-in' | 'sync'
 
 export interface Operations {
   readonly counter: Counter<'operation' | 'result'>
@@ -15,27 +16,32 @@ export interface Operations {
   /** Runs `work` and records its outcome. */
   track<T>(operation: Operation, work: () => T | Promise<T>): Promise<T>
   /** Starts logging. A one-off command never calls this, since it reports its own errors. */
-  logTo(log: FailureLog): void
+  logTo(logger: Logger): void
 }
 
 /** Per operation, so that a stranger's failed sign-ins cannot fill the disk or hide other failures. */
 const LINES_PER_MINUTE = 10
+/** Sign-ins and sync requests are too frequent to log when they succeed. */
+const loggedSuccesses: readonly Operation[] = ['import', 'backup', 'sign-up']
 
 export function createOperations(clock: Clock): Operations {
   const counter = new Counter({
     name: 'vivim_operations_total',
-    help: 'Finished imports, backups, sign-ins and incoming sync requests. The result is "ok" or an error code.',
+    help: 'Finished imports, backups, sign-ups, sign-ins and incoming sync requests. The result is "ok" or an error code.',
     labelNames: ['operation', 'result'],
     registers: [],
   })
   const mayLog = createRateLimiter(clock, LINES_PER_MINUTE, 60_000)
-  let log: FailureLog | undefined
+  let logger: Logger | undefined
 
-  const succeeded = (operation: Operation): void => counter.inc({ operation, result: 'ok' })
+  function succeeded(operation: Operation): void {
+    counter.inc({ operation, result: 'ok' })
+    if (loggedSuccesses.includes(operation) && mayLog(`${operation} ok`)) logger?.info({ operation }, `${operation} finished`)
+  }
   function failed(operation: Operation, error: unknown): void {
     const code = isVivimError(error) ? error.code : 'internal'
     counter.inc({ operation, result: code })
-    if (code !== 'cancelled' && mayLog(operation)) log?.({ operation, code }, `${operation} failed`)
+    if (code !== 'cancelled' && mayLog(operation)) logger?.error({ operation, code }, `${operation} failed`)
   }
   return {
     counter,
@@ -52,7 +58,7 @@ export function createOperations(clock: Clock): Operations {
       }
     },
     logTo(next) {
-      log = next
+      logger = next
     },
   }
 }

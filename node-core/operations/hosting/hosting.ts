@@ -1,11 +1,12 @@
 /** Hosts accounts for other people. The operator is the store's first account, and the local socket. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import type { HostedAccount, hosting } from '../../contract/api/hosting.ts'
+import type { HostedAccount, HostingInvite, hosting } from '../../contract/api/hosting.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { logBytes } from '../../log/quota.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import { ownProfile, SELF } from '../../social/people/index.ts'
 import { createInvites } from './invites.ts'
 import { accountOfPhrase, type SignUp, signUpHandlers } from './sign-up.ts'
 import { type AccountState, createStates } from './states.ts'
@@ -17,6 +18,8 @@ export interface Hosting extends Feature<typeof hosting> {
   stateOf(account: Did): Promise<AccountState>
   /** False while the account is suspended or being deleted. */
   isActive(account: Did): Promise<boolean>
+  /** The usable invite with this code. Error: `invite-invalid`. */
+  findInvite(code: string): Promise<HostingInvite>
   /** Calls `listener` once an invite code has created an account. The sign-up waits for it. */
   onSignUp(listener: (signUp: SignUp) => Promise<void>): void
   /** Calls `listener` when a suspension or deletion ends an account's access. */
@@ -29,12 +32,12 @@ interface HostingDeps {
   sessions: { endAccount(account: Did): Promise<unknown> }
 }
 
-type Row = Omit<HostedAccount, 'role' | 'used'> & { id: number; files: number }
+type Row = Omit<HostedAccount, 'handle' | 'role' | 'used'> & { id: number; files: number }
 const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quota, h.note, coalesce(h.state, 'active') AS state,
     a.files FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
 
 export async function createHosting(
-  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'scheduler' | 'writer'>,
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'records' | 'scheduler' | 'writer'>,
   { delivery, sessions }: HostingDeps,
 ): Promise<Hosting> {
   const { reader, writer } = context
@@ -67,19 +70,30 @@ export async function createHosting(
     const log = await logBytes(reader, id).catch(ignoreErrors('unavailable'))
     return log === undefined ? { used: files, unavailable: true } : { used: files + log }
   }
-  const itemOf = async ({ id, files, ...row }: Row): Promise<HostedAccount> => ({
-    ...row,
-    ...(await usageOf(id, files)),
-    role: roleOf(row.did),
-    state: row.state === 'active' && context.host.isLocked(row.did) ? 'locked' : row.state,
-  })
-  async function find(did: Did): Promise<HostedAccount> {
+  /** A handle is encrypted with its account, so only the process that holds the account can read it. */
+  const readHandle = context.host.task(
+    'hosting.handle',
+    async ({ did }) => (await context.records(did).get(ownProfile, SELF))?.handle ?? null,
+  )
+  async function itemOf({ id, files, ...row }: Row): Promise<HostedAccount> {
+    const usage = await usageOf(id, files)
+    const isLocked = context.host.isLocked(row.did)
+    const canOpen = !isLocked && !usage.unavailable && row.state !== 'deleting'
+    return {
+      ...row,
+      ...usage,
+      handle: (canOpen ? await readHandle(row.did, null).catch(ignoreErrors()) : null) ?? null,
+      role: roleOf(row.did),
+      state: row.state === 'active' && isLocked ? 'locked' : row.state,
+    }
+  }
+  async function find(did: Did): Promise<Row> {
     const row = await reader.get<Row>(`${selectAccounts} WHERE a.did = ?`, [did])
     if (!row) throw new VivimError('not-found', 'This node hosts no such account.')
-    return await itemOf(row)
+    return row
   }
   async function change(did: Did, state: AccountState['state']): Promise<void> {
-    if ((await find(did)).role === 'operator')
+    if (roleOf((await find(did)).did) === 'operator')
       throw new VivimError('conflict', 'The operator’s account cannot be suspended or deleted.')
     if (state === 'deleting' && context.host.isLocked(did))
       throw new VivimError(
@@ -93,6 +107,7 @@ export async function createHosting(
     operator,
     stateOf: states.get,
     isActive: async (did) => did === operator || (await states.get(did)).state === 'active',
+    findInvite: invites.find,
     onSignUp: (listener) => void signUpListeners.push(listener),
     onSignOut: (listener) => void signOutListeners.push(listener),
     beforeDelete: (listener) => void deleteListeners.push(listener),
@@ -117,7 +132,7 @@ export async function createHosting(
         if (suspended !== undefined) await change(did, suspended ? 'suspended' : 'active')
         if (quota !== undefined)
           await writer.execute([{ sql: 'UPDATE account SET quota = ? WHERE did = ?', parameters: [quota ?? 0, did] }])
-        return await find(did)
+        return await itemOf(await find(did))
       },
       async 'hosting.delete'({ did }) {
         await change(did, 'deleting')

@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto'
 import type { ContextWith } from '../../base/feature.ts'
-import { DEFAULT_INVITE_DAYS, type HostingInvite, type hosting } from '../../contract/api/hosting.ts'
+import { DEFAULT_INVITE_DAYS, type HostingInvite, type hosting, MAX_INVITE_CODES } from '../../contract/api/hosting.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
@@ -10,7 +10,6 @@ import type { Handlers } from '../../contract/method.ts'
 
 type InviteMethods = Pick<typeof hosting, 'hosting.create-invite' | 'hosting.invites' | 'hosting.revoke-invite'>
 
-const MAX_INVITES = 1000
 const selectUsable = 'SELECT id, note, quota, uses, used, created, expires FROM invite_code WHERE used < uses AND expires > ?'
 
 /** People retype codes, so case, spaces and dashes do not count. */
@@ -25,8 +24,8 @@ export function createInvites(
     async 'hosting.create-invite'({ note, quota, uses, expires = clock.now() + DEFAULT_INVITE_DAYS * DAY }) {
       const created = clock.now()
       if (expires <= created) throw new VivimError('bad-request', 'expires: must be in the future.')
-      if ((await list()).length >= MAX_INVITES)
-        throw new VivimError('bad-request', `At most ${MAX_INVITES} invite codes can be open. Revoke one first.`)
+      if ((await list()).length >= MAX_INVITE_CODES)
+        throw new VivimError('bad-request', `At most ${MAX_INVITE_CODES} invite codes can be open. Revoke one first.`)
       const id = toBase32(random(16))
       const code = toBase32(random(15)).replaceAll(/.{6}(?=.)/g, '$&-')
       await writer.execute([

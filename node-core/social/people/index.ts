@@ -16,3 +16,4 @@ export {
 } from './messages.ts'
 export { hostOf } from './rules.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'
+export { ownProfile, SELF } from './collections.ts'

@@ -1,6 +1,8 @@
 /** Sign-up with an invite code and sign-in with the recovery phrase, on a node that hosts accounts. */
 import { useState } from 'react'
 import { hosting } from '../../../node-core/contract/api/hosting.ts'
+import { MAX_NAME_LENGTH } from '../../../node-core/contract/api/social/people.ts'
+import { ignoreErrors } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import type { Session } from '../../app/session/session.ts'
@@ -61,6 +63,10 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
   // One word from each third of the phrase.
   const [asked] = useState(() => [...random(3)].map((byte, third) => third * 8 + (byte % 8)))
   const [written, setWritten] = useState(false)
+  const [invited, setInvited] = useState<{ code: string; circle: string }>()
+  const { fetch } = session.pairing
+  const finish = async (input: { code: string; name?: string }): Promise<void> =>
+    await enter(session, await signUp(fetch, { ...input, phrase: words.join(' ') }))
 
   async function create(form: FormData): Promise<void> {
     const wrong = asked.some(
@@ -70,9 +76,25 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
           .toLowerCase() !== words[index],
     )
     if (wrong) throw new InputError(text('hosting.check.wrong'))
-    await enter(session, await signUp(session.pairing.fetch, { code: String(form.get('code')), phrase: words.join(' ') }))
+    const given = { code: String(form.get('code')) }
+    // An earlier attempt may have used up the code. Signing up finds that out.
+    const checked = await requestJson(fetch, hosting['hosting.check-code'], given).catch(ignoreErrors('invite-invalid'))
+    if (checked?.circle) setInvited({ ...given, circle: checked.circle.name })
+    else await finish(given)
   }
 
+  if (invited)
+    return (
+      <Step
+        key="name"
+        title={text('hosting.join', { name: invited.circle })}
+        lead={text('hosting.join.lead')}
+        submit={text('hosting.join.submit')}
+        action={(form) => finish({ code: invited.code, name: String(form.get('name')) })}
+      >
+        <Field label={text('social.profile.name')} name="name" required limit={MAX_NAME_LENGTH} />
+      </Step>
+    )
   if (!written)
     return (
       <Step

@@ -2,11 +2,13 @@
 
 import { useState } from 'react'
 import { useLocation } from 'wouter'
+import { hosting } from '../../../node-core/contract/api/hosting.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { findLink } from '../../../node-core/contract/social/links/address.ts'
+import { handle } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
 import type { Call } from '../../client.ts'
@@ -18,6 +20,7 @@ import { Modal } from '../../components/overlays/modal.tsx'
 import { NeedsProfile } from '../../components/social/profile-form.tsx'
 import css from '../../components/social/social.module.css'
 import { useIsHostedUser } from '../../queries/hosting.ts'
+import { useProfile, useRead } from '../../queries/social.ts'
 import { acceptInvite, canAskAnyway } from './accept-invite.ts'
 import { ConnectConsent, ConnectOverInternet, useNetworkStatus } from './connect.tsx'
 import { ConnectionProgress, useShownConnections } from './connections.tsx'
@@ -74,9 +77,29 @@ interface PasteProps extends Pick<Props, 'invite'> {
   close(): void
 }
 
+/** The host in the user's own address, if this server has other users. */
+function useSharedHost(): string | undefined {
+  const hosts = useRead(hosting['hosting.info'], {}).data?.hosting
+  const host = useProfile().data?.profile?.handle.split('@')[1]
+  return hosts ? host : undefined
+}
+
+const bareHandle = (who: string): string | undefined => handle.safeParse(who.replace(/^@/, '')).data
+
+/** A bare handle that finds nobody is tried on this server. Only this dialog does so, because it shows the profile first. */
+function lookUp(call: Call, who: string, host: string | undefined): Promise<{ id: string }> {
+  return call(people['people.lookup'], { who }).catch((error: unknown) => {
+    const bare = bareHandle(who)
+    // A handle with a dot was taken for a server's name.
+    if (!host || !bare || !isVivimError(error, 'not-found', 'peer-unreachable')) throw error
+    return call(people['people.lookup'], { who: `${bare}@${host}` })
+  })
+}
+
 function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProps) {
   const text = useText()
   const [, navigate] = useLocation()
+  const host = useSharedHost()
   const { shown, show } = useShownConnections()
   /** Set while the field holds an invite that was refused as used or expired. */
   const [ask, setAsk] = useState(false)
@@ -88,7 +111,7 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
     if (!findInvite(given) && findLink(given)) return () => openInvite(given)
     if (findInvite(given) || /\s/.test(given))
       return void show((await call(invites['invites.accept'], { text: given, ...(ask && { ask }) })).id)
-    const { id } = await call(people['people.lookup'], { who: given })
+    const { id } = await lookUp(call, given, host)
     return () => navigate(`/people?${new URLSearchParams({ id })}`)
   }
   async function submit(call: Call): ReturnType<typeof accept> {
@@ -103,12 +126,13 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
       throw error
     }
   }
+  const plainSubmit = host && bareHandle(pasted.trim()) ? 'hosting.find.submit' : 'friends.paste.submit'
   return (
     <div className={css.card}>
       <ErrorSubject value="invite">
         <Form
           kind={invite !== undefined || asksToConnect ? 'primary' : 'plain'}
-          submit={text(ask ? 'friends.ask-anyway' : asksToConnect ? 'friends.paste.connect' : 'friends.paste.submit')}
+          submit={text(ask ? 'friends.ask-anyway' : asksToConnect ? 'friends.paste.connect' : plainSubmit)}
           action={submit}
           done={(leave) => {
             if (!leave) return
@@ -117,7 +141,7 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
           }}
         >
           <TextArea
-            label={text('friends.paste')}
+            label={host ? text('hosting.find', { host }) : text('friends.paste')}
             name="invite"
             required
             limit={MAX_PASTED_LENGTH}

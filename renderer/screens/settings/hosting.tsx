@@ -10,13 +10,14 @@ import { Button } from '../../components/button.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { formatBytes } from '../../components/format/bytes.ts'
 import { ActionButton } from '../../components/forms/action-button.tsx'
-import { Field, TextArea } from '../../components/forms/fields.tsx'
+import { Field, Select, TextArea } from '../../components/forms/fields.tsx'
 import { Form } from '../../components/forms/form.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
 import { Pending } from '../../components/social/controls.tsx'
+import { useJoinedCircles } from '../../queries/circles.ts'
 import { useHomeServers, usePairings } from '../../queries/devices.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
@@ -114,6 +115,8 @@ function NewInvite({ close }: { close: () => void }) {
   const address = useStatus().data?.address
   const base = useSession() ? location.origin : (address ?? '')
   const [link, setLink] = useState<string>()
+  const [circle, setCircle] = useState('')
+  const owned = useJoinedCircles()?.filter(({ role }) => role === 'owner') ?? []
   return (
     <Modal title={text('hosting.invite.new')} close={close}>
       {link ? (
@@ -133,11 +136,21 @@ function NewInvite({ close }: { close: () => void }) {
               quota: quotaOf(field('quota')),
               uses: Number(field('uses')),
               expires: now + Number(field('days')) * DAY,
+              circle: circle || undefined,
             })
           }
           answered={(created) => setLink(created.link.startsWith('/') ? base + created.link : created.link)}
         >
           <Field label={text('hosting.invite.note')} name="note" />
+          {owned.length > 0 && (
+            <Select
+              label={text('friends.invite.circle')}
+              value={circle}
+              onChange={({ target }) => setCircle(target.value)}
+              options={[['', text('friends.invite.no-circle')], ...owned.map(({ id, name }) => [id, name] as const)]}
+            />
+          )}
+          {circle && <HelpText>{text('hosting.invite.circle')}</HelpText>}
           <QuotaField quota={DEFAULT_QUOTA} />
           <Field label={text('hosting.invite.uses')} name="uses" type="number" min={1} max={100_000} required defaultValue={1} />
           <Field
@@ -174,8 +187,8 @@ function Accounts() {
   )
 }
 
-const nameOf = ({ role, note, did }: HostedAccount, text: Text): string =>
-  role === 'operator' ? text('hosting.operator') : (note ?? `…${did.slice(-8)}`)
+const nameOf = ({ role, note, handle, did }: HostedAccount, text: Text): string =>
+  role === 'operator' ? text('hosting.operator') : [handle && `@${handle}`, note].filter(Boolean).join(' · ') || `…${did.slice(-8)}`
 
 function AccountEntry({ account }: { account: HostedAccount }) {
   const text = useText()

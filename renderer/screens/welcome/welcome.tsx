@@ -18,6 +18,7 @@ import { useAccount } from '../../queries/account.ts'
 import { useReaders, useSetupPlan } from '../../queries/agents.ts'
 import { useBackupsApply } from '../../queries/applies.ts'
 import { useScheduledBackups } from '../../queries/backup.ts'
+import { useRole } from '../../queries/hosting.ts'
 import { useImports } from '../../queries/library/imports.ts'
 import { PasteAndShare } from '../imports/paste-and-share.tsx'
 import { MakeBackup } from '../settings/data/make-backup.tsx'
@@ -202,5 +203,11 @@ function PasteLead() {
   const text = useText()
   const { readers } = useReaders()
   const wide = readers?.filter(({ reads, isLimited }) => reads === 'all' && !isLimited) ?? []
-  return <div className={css.lead}>{wide.length > 0 ? <WhoReads readers={wide} /> : <p>{text('welcome.paste.text')}</p>}</div>
+  const role = useRole().data?.role
+  return (
+    <div className={css.lead}>
+      {role === 'user' && <p>{text('hosting.stored')}</p>}
+      {wide.length > 0 ? <WhoReads readers={wide} /> : role === 'operator' && <p>{text('welcome.paste.text')}</p>}
+    </div>
+  )
 }

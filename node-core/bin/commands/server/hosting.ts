@@ -8,6 +8,7 @@ import { type Command, command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, day, formatDateTime, oneLine } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
+import { findCircle } from '../../cli/social.ts'
 import { duration } from '../../cli/values/durations.ts'
 import { sizeOf } from '../../cli/values/sizes.ts'
 import { validators } from '../../cli/values/validators.ts'
@@ -21,9 +22,10 @@ function parseDid(text: string): Did {
   return data
 }
 
-const accountLine = ({ did, role, state, used, unavailable, quota, created, note }: HostedAccount): string =>
+const accountLine = ({ did, handle, role, state, used, unavailable, quota, created, note }: HostedAccount): string =>
   [
     did,
+    handle === null ? '-' : `@${oneLine(handle)}`,
     role === 'operator' ? role : state,
     `${unavailable ? 'unavailable' : bytes(used)} / ${limitText(quota)}`,
     day(created),
@@ -45,9 +47,10 @@ const invite = command({
     },
     uses: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many accounts it creates (default: 1)' },
     expires: { type: 'string', value: 'DURATION', takes: duration, summary: 'how long it is valid (default: 7d)' },
+    circle: { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'new users join this circle of yours, and get your earlier posts in it' },
   },
-  examples: [['hosting invite --note Family --uses 4 --quota 5GB', 'four accounts of 5 GB each']],
-  async run({ values: { note, quota, uses, expires }, context: { terminal, signal, connect } }) {
+  examples: [['hosting invite --note Family --uses 4 --quota 5GB', 'four accounts of 5 GB each'], ['hosting invite --circle Family --uses 3', 'three people who meet in your circle']],
+  async run({ values: { note, quota, uses, expires, circle: name }, context: { terminal, signal, connect } }) {
     const input = {
       note,
       quota,
@@ -55,10 +58,12 @@ const invite = command({
       expires: expires === undefined ? undefined : Date.now() + expires,
     }
     await using node = await connect()
-    const created = await node.call('hosting.create-invite', input, signal)
+    const circle = name === undefined ? undefined : await findCircle(node, name, signal)
+    const created = await node.call('hosting.create-invite', { ...input, circle }, signal)
     if (terminal.json) terminal.printJson(created)
     else {
       terminal.print(created.link)
+      if (circle) terminal.say('Whoever uses this link joins the circle as your friend, and gets your earlier posts in it.')
       if (created.link.startsWith('/')) terminal.say('This node has no public URL. Put its address in front of the link.')
     }
     return 0
@@ -98,7 +103,7 @@ const revoke = command({
 
 const accounts = command({
   name: 'hosting accounts',
-  summary: 'lists accounts with their state and storage use',
+  summary: 'lists accounts with their handle, state and storage use',
   options: {
     limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many to list (default: all)' },
   },

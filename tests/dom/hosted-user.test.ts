@@ -1,0 +1,33 @@
+/** What a user of Ada's server sees. */
+import { randomBytes } from 'node:crypto'
+import { afterAll, expect, it } from 'vitest'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
+import { fill, openApp, press, screen, shows } from '../kit/dom/app.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+
+const ada = await socialNode({ handle: 'ada' })
+afterAll(() => ada.close())
+const { code } = await ada.call('hosting.create-invite', {})
+const { did } = await ada.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
+const bo = { url: ada.url, call: ada.client(did).call }
+await bo.call('profile.set', { handle: 'bo' })
+
+it('says in the introduction that a chat is stored on the operator’s server', async () => {
+  await openApp(bo, '/welcome?step=paste')
+  await shows('It is stored on this server, whose operator can read it.')
+  expect(document.body.textContent).not.toContain('It stays on this computer')
+})
+
+it('completes a bare handle in “Add a friend”, and shows the profile without following it', async () => {
+  await openApp(bo, '/people')
+  await press('Add a friend')
+  await fill(screen.findByRole('textbox', { name: /type the username/ }), '@ada')
+  await press('Show profile')
+  await expect.poll(() => new URLSearchParams(location.search).get('id')).toBe(ada.did)
+  expect(await bo.call('people.get', { person: ada.did })).toMatchObject({ following: 'none' })
+})
+
+it('does not complete a bare handle in an audience', async () => {
+  await expect(bo.call('shares.create', { comment: 'Hello', policy: { people: ['ada'] } })).rejects.toThrow()
+  await expect(bo.call('people.lookup', { who: 'ada' })).rejects.toMatchObject({ code: 'not-found' })
+})
