@@ -84,6 +84,19 @@ it('writes the same file into the whole export, beside the JSON that is named by
   expect(files['social/posts/README.md']).toContain('1 post whose author forbids saving')
 })
 
+it('puts the pinned outcome before the conversation, until its writer edits it', async () => {
+  const [{ id }] = (await ada.call('feed.thread', { id: bread })).replies
+  await ada.call('feed.pin-reply', { id })
+  await settled(ada, bo)
+  expect(await markdownOf(bo, bread)).toMatch(/## Outcome\n\n### bo .*> 220 degrees.*> Too hot\n\n## Conversation/s)
+  expect((await filesOf(ada.client().download('export.get', {})))['social/responses.json']).toBe('[]')
+  await bo.call('feed.edit-reply', { id, text: 'Just right' })
+  await settled(bo, ada)
+  const markdown = await markdownOf(ada, bread)
+  expect(markdown).toMatch(/### bo .* · edited .*> Just right/s)
+  expect(markdown).not.toMatch(/Outcome|Too hot/)
+})
+
 it('imports no conversation from the posts of a whole export', async () => {
   const bytes = await buffer((await bo.client().download('export.get', {})).bytes)
   await bo.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([bytes]))

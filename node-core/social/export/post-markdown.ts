@@ -124,13 +124,15 @@ function passageOf({ content }: ExportedPost, { passage }: Reply): string[] {
   return ['*About this passage:*', isCode ? quoteLines(fenced(passage.text, '')) : quoted(passage.text), '*Reply:*']
 }
 
+const datesOf = (published: number, edited: number | undefined): string =>
+  formatTime(published) + (edited ? ` · edited ${formatTime(edited)}` : '')
 const warningOf = (warning: string | undefined): string[] => (warning ? [`*Content warning: ${inline(warning)}*`] : [])
 
 function replySection(post: ExportedPost, reply: Reply, byId: ReadonlyMap<string, Reply>): string[] {
   const parent = reply.parent === null ? undefined : byId.get(reply.parent)
   const answered = parent ? `${inline(parent.author.name)}, ${formatTime(parent.published)}` : 'a reply that is not here'
   return [
-    `### ${nameOf(reply.author)} · ${formatTime(reply.published)}`,
+    `### ${nameOf(reply.author)} · ${datesOf(reply.published, reply.edited)}`,
     ...(reply.verified ? [] : ['*Only the post’s author vouches for this reply.*']),
     ...(reply.parent === null ? [] : [`*In answer to ${answered}.*`]),
     ...warningOf(reply.warning),
@@ -147,14 +149,10 @@ export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefine
   const attachment = (index: number): string => attachmentLine(post, index, pathOf)
   const inUnits = new Set(units.map((unit) => unit.attachment))
   const byId = new Map(thread.map((reply) => [reply.id, reply]))
-  const origin = [
-    `Shared by ${nameOf(author)}${circle ? ` in ${inline(circle.name)}` : ''}`,
-    formatTime(published),
-    ...(updated ? [`edited ${formatTime(updated)}`] : []),
-  ]
+  const written = (replies: readonly Reply[]): string[] => replies.flatMap((reply) => replySection(post, reply, byId))
   const blocks = [
     `# ${inline(titleOf(post))}`,
-    origin.join(' · '),
+    `Shared by ${nameOf(author)}${circle ? ` in ${inline(circle.name)}` : ''} · ${datesOf(published, updated)}`,
     ...(post.truncated ? ['**This copy is incomplete: the rest of the post or its files could not be fetched.**'] : []),
     ...warningOf(content.warning),
     ...(comment ? [quoted(comment)] : []),
@@ -162,12 +160,10 @@ export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefine
       ? [`*Quoting ${nameOf(quoteAuthor)}${post.quoteVerified === false ? ', unverified' : ''}:*`, quoted(quote.text)]
       : []),
     ...[...attachments.keys()].filter((index) => !inUnits.has(index)).map(attachment),
+    ...section('Outcome', written(thread.filter(({ outcome }) => outcome))),
     ...section('Conversation', conversation(post, attachment)),
     ...(stepsNotShared ? [`*Steps that the author did not share: ${stepsNotShared}.*`] : []),
-    ...section(
-      'Replies',
-      thread.flatMap((reply) => replySection(post, reply, byId)),
-    ),
+    ...section('Replies', written(thread)),
   ]
   return `${blocks.join('\n\n')}\n`
 }

@@ -95,7 +95,7 @@ export function createPostExports(
       do {
         const { items, next } = await records(account).list(loggedResponses, { cursor, limit: PAGE })
         for (const { kind, author, post, revision, body } of items.map(({ value }) => value))
-          if (author === account && kind !== 'removed' && !closed.has(post.id))
+          if (author === account && kind !== 'removed' && kind !== 'outcome' && !closed.has(post.id))
             own.push({ kind, post, time: revision, text: body?.text })
         cursor = next ?? undefined
       } while (cursor)
