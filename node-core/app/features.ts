@@ -232,7 +232,10 @@ export const features = socialFeatures
   })
   .add('newcomers', {
     create: async (context, { hosting, dispatch }) =>
-      (await import('./newcomers.ts')).createNewcomers(context, { hosting, apiOf: (account) => internalApi(dispatch(), account) }),
+      (await import('./newcomers.ts')).createNewcomers(context, {
+        hosting,
+        apiOf: (account) => internalApi(dispatch(), account),
+      }),
   })
   .add('homeServer', {
     create: async (context, { store, sync, devices: { lan }, newcomers, renewal: { reauthorized }, dispatch }) =>

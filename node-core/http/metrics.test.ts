@@ -15,7 +15,12 @@ it('has the process metrics of 0.5.0’s library, without a timer that keeps an 
   expect(intervals.mock.calls.filter(([, milliseconds = 0]) => milliseconds < 60_000)).toEqual([])
   const register = new Registry()
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 1000 })
-  expect(names.filter((name) => !name.startsWith('vivim_')).sort()).toEqual(register.getMetricsAsArray().map(({ name }) => name).sort())
+  expect(names.filter((name) => !name.startsWith('vivim_')).sort()).toEqual(
+    register
+      .getMetricsAsArray()
+      .map(({ name }) => name)
+      .sort(),
+  )
 })
 
 it('reports the event loop’s lag without the sampling interval, and none before the first sample', async () => {

@@ -9,11 +9,11 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { authorityAt, trustOnly } from '../../node-core/adapters/peer-http/authority.ts'
 import { httpPeer } from '../../node-core/adapters/peer-http/transport.ts'
 import { commandOptions } from '../../node-core/app/command-options.ts'
+import { signUp } from '../kit/nodes/hosting.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
-import { signUp } from '../kit/nodes/hosting.ts'
 import { requires } from '../kit/requires.ts'
 
 let machine: Machine

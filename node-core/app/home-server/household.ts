@@ -25,10 +25,7 @@ export interface Household {
   invite(circle: string | undefined): Promise<PersonCode>
 }
 
-export function createHousehold(
-  context: ContextWith<'clock'>,
-  { owner, apiOf, newcomers, reported }: HouseholdDeps,
-): Household {
+export function createHousehold(context: ContextWith<'clock'>, { owner, apiOf, newcomers, reported }: HouseholdDeps): Household {
   const { clock } = context
   const call: ApiCall = (name, input) => apiOf(owner)(name, input)
 

@@ -122,7 +122,9 @@ export const hosting = defineMethods({
       quota: quota.default(DEFAULT_QUOTA),
       uses: z.int().min(1).max(100_000).default(1).describe('How many accounts it can create.'),
       expires: time.optional().describe(`The default is in ${DEFAULT_INVITE_DAYS} days.`),
-      circle: circleId.optional().describe('A circle that you own. Each new user joins it as your friend, and gets your earlier posts in it.'),
+      circle: circleId
+        .optional()
+        .describe('A circle that you own. Each new user joins it as your friend, and gets your earlier posts in it.'),
     }),
     output: invite.extend({
       code: z.string(),

@@ -37,7 +37,9 @@ const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quo
     a.files FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
 
 export async function createHosting(
-  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'records' | 'scheduler' | 'writer'>,
+  context: ContextWith<
+    'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'records' | 'scheduler' | 'writer'
+  >,
   { delivery, sessions }: HostingDeps,
 ): Promise<Hosting> {
   const { reader, writer } = context

@@ -1,5 +1,6 @@
 /** Profiles, follows, mutes, blocks, and requests from strangers. */
 
+export { ownProfile, SELF } from './collections.ts'
 export { DELIVERED, deliveryStateOf, WAITING } from './delivery-state.ts'
 export { unreachable } from './directory.ts'
 export { givenName, givenNames, rememberNames } from './given-names.ts'
@@ -16,4 +17,3 @@ export {
 } from './messages.ts'
 export { hostOf } from './rules.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'
-export { ownProfile, SELF } from './collections.ts'

@@ -188,7 +188,9 @@ function Accounts() {
 }
 
 const nameOf = ({ role, note, handle, did }: HostedAccount, text: Text): string =>
-  role === 'operator' ? text('hosting.operator') : [handle && `@${handle}`, note].filter(Boolean).join(' · ') || `…${did.slice(-8)}`
+  role === 'operator'
+    ? text('hosting.operator')
+    : [handle && `@${handle}`, note].filter(Boolean).join(' · ') || `…${did.slice(-8)}`
 
 function AccountEntry({ account }: { account: HostedAccount }) {
   const text = useText()

@@ -47,9 +47,17 @@ const invite = command({
     },
     uses: { type: 'string', value: 'N', takes: validators.amount, summary: 'how many accounts it creates (default: 1)' },
     expires: { type: 'string', value: 'DURATION', takes: duration, summary: 'how long it is valid (default: 7d)' },
-    circle: { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'new users join this circle of yours, and get your earlier posts in it' },
+    circle: {
+      type: 'string',
+      value: 'CIRCLE',
+      takes: validators.name,
+      summary: 'new users join this circle of yours, and get your earlier posts in it',
+    },
   },
-  examples: [['hosting invite --note Family --uses 4 --quota 5GB', 'four accounts of 5 GB each'], ['hosting invite --circle Family --uses 3', 'three people who meet in your circle']],
+  examples: [
+    ['hosting invite --note Family --uses 4 --quota 5GB', 'four accounts of 5 GB each'],
+    ['hosting invite --circle Family --uses 3', 'three people who meet in your circle'],
+  ],
   async run({ values: { note, quota, uses, expires, circle: name }, context: { terminal, signal, connect } }) {
     const input = {
       note,
