@@ -30,7 +30,7 @@ export function createFeatureContext(
   const recordStores = new Map<number, Records>()
   store.onClose(({ id }) => recordStores.delete(id))
   // This listener precedes those of the features, which may read at once.
-  onCommit((id, _, changed) => recordStores.get(id)?.invalidate(changed))
+  onCommit((id, _contentOnly, changed, _midImport, libraryOnly) => recordStores.get(id)?.invalidate(changed, libraryOnly))
   const changes = createChanges(store)
   // An update of records announces its own subjects. Any other commit either adds library content, or may change anything.
   onCommit((id, contentOnly, records) => {

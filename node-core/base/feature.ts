@@ -33,12 +33,14 @@ import type { Writer } from './writer.ts'
  * `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted.
  * `records`: apart from adding library content, this node only changed these records. Undefined if anything may have changed.
  * `midImport`: it only holds batches of an import that is running, or that follows a growing session.
+ * `libraryOnly`: it only holds events of the library and of imports. They may delete conversations, but change no record.
  */
 export type CommitListener = (
   account: number,
   contentOnly: boolean,
   records?: readonly ChangedRecord[],
   midImport?: boolean,
+  libraryOnly?: boolean,
 ) => void
 
 export interface FeatureContext {

@@ -61,7 +61,13 @@ export interface LogDeps {
    * Called after each commit, and must not throw. `contentOnly`: it only added library content, such as notes and tags.
    * `records` is set if the commit did nothing else but change these records.
    */
-  onCommit?(account: number, contentOnly?: boolean, records?: readonly ChangedRecord[], midImport?: boolean): void
+  onCommit?(
+    account: number,
+    contentOnly?: boolean,
+    records?: readonly ChangedRecord[],
+    midImport?: boolean,
+    libraryOnly?: boolean,
+  ): void
 }
 export interface Log {
   /**
@@ -172,6 +178,7 @@ export function createLog(parts: LogDeps): Log {
         !hasReports && own.every(isContentOnly),
         hasReports ? undefined : recordsChangedBy(own),
         !hasReports && own.every(isImportBatch),
+        !hasReports && own.every(isLibraryOnly),
       )
     }
     for (const one of group) one.resolve(one.result ?? [])
@@ -292,6 +299,7 @@ const isImportBatch = ({ changes }: PendingAppend): boolean =>
   changes.every(
     ({ type, prepared }) => type === 'imports.vouched' || (type === 'library.conversations-imported' && prepared !== undefined),
   )
+const isLibraryOnly = ({ changes }: PendingAppend): boolean => changes.every(({ type }) => /^(?:library|imports)\./.test(type))
 const isContentOnly = ({ changes }: PendingAppend): boolean => changes.every(({ type }) => isLibraryContent(type))
 
 function recordsChangedBy(appends: readonly PendingAppend[]): ChangedRecord[] | undefined {

@@ -93,7 +93,7 @@ export async function openStore(
     if (news.news === 'commit') {
       generation++
       wakeups.wake(news.account)
-      for (const listener of listeners) listener(news.account, news.contentOnly, news.records, news.midImport)
+      for (const listener of listeners) listener(news.account, news.contentOnly, news.records, news.midImport, news.libraryOnly)
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
     else if (news.news === 'uncertain') cluster?.membership.startOver(news.accounts)

@@ -33,7 +33,13 @@ export interface WriterDeps {
   clock: Clock
   random: RandomBytes
   readBlob(owner: Did, id: string): Promise<Uint8Array>
-  onCommit(account: number, contentOnly?: boolean, records?: readonly ChangedRecord[], midImport?: boolean): void
+  onCommit(
+    account: number,
+    contentOnly?: boolean,
+    records?: readonly ChangedRecord[],
+    midImport?: boolean,
+    libraryOnly?: boolean,
+  ): void
   /** Called when any device's chain forks, including this node's. */
   onFork?(account: number): void
   onRebuild?(projection: string, position: number): void

@@ -28,7 +28,14 @@ export interface WriterData {
 }
 /** Notifications sent to the main thread. */
 export type WriterNotification =
-  | { news: 'commit'; account: number; contentOnly: boolean; records: readonly ChangedRecord[] | undefined; midImport: boolean }
+  | {
+      news: 'commit'
+      account: number
+      contentOnly: boolean
+      records: readonly ChangedRecord[] | undefined
+      midImport: boolean
+      libraryOnly: boolean
+    }
   | { news: 'fork'; account: number }
   | { news: 'uncertain'; accounts: readonly number[] | undefined }
   | { news: 'rebuild'; projection: string; position: number }
@@ -75,8 +82,8 @@ const opened = mayOpen.promise.then(async (): Promise<Writer> => {
     clock: systemClock,
     random: systemRandom,
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
-    onCommit: (account, contentOnly = false, records, midImport = false) => {
-      notify({ news: 'commit', account, contentOnly, records, midImport })
+    onCommit: (account, contentOnly = false, records, midImport = false, libraryOnly = false) => {
+      notify({ news: 'commit', account, contentOnly, records, midImport, libraryOnly })
     },
     onFork: (account) => {
       notify({ news: 'fork', account })

@@ -26,6 +26,10 @@ export interface ListOptions {
   /** Lowest sort value first. */
   ascending?: boolean
 }
+interface ScanOptions extends ListOptions {
+  /** Lists only this record. */
+  key?: string
+}
 /** An item of a list that has not been decrypted yet. */
 export interface Listed<T> {
   sort: number
@@ -47,7 +51,7 @@ export interface RecordReader {
   /** Error: `bad-request` for a malformed cursor. */
   list<T>(collection: Collection<T>, options?: ListOptions): Promise<{ items: Entry<T>[]; next: string | null }>
   /** Like `list`, for a caller that may not need every item. */
-  scan<T>(collection: Collection<T>, options?: ListOptions): Promise<ListedPage<Entry<T>>>
+  scan<T>(collection: Collection<T>, options?: ScanOptions): Promise<ListedPage<Entry<T>>>
   /** Every entry. Only for collections or groups of bounded size. */
   all<T>(collection: Collection<T>, group?: string): Promise<Entry<T>[]>
   count<T>(collection: Collection<T>, group?: string): Promise<number>
@@ -128,12 +132,16 @@ export function recordReader(source: RecordSource): RecordReader {
     group === undefined
       ? ['r.account = ? AND r.collection = ?', [account, collection]]
       : ['r.account = ? AND r.grouped = ?', [account, groupName(keys(), collection, group)]]
+  const named = (collection: string, key: string): [sql: string, parameters: Value[]] => [
+    `r.account = ? AND r.name = ? AND r.collection <> '${DELETIONS}'`,
+    [account, recordName(keys(), collection, key)],
+  ]
 
   async function scan<T>(
     collection: Collection<T>,
-    { group, cursor, limit = 50, ascending = false }: ListOptions = {},
+    { group, key, cursor, limit = 50, ascending = false }: ScanOptions = {},
   ): Promise<ListedPage<Entry<T>>> {
-    const [where, parameters] = scope(collection.name, group)
+    const [where, parameters] = key === undefined ? scope(collection.name, group) : named(collection.name, key)
     const [beyond, order] = ascending ? ['>', 'ASC'] : ['<', 'DESC']
     const versions = await reader.all<VersionRow & { name: Uint8Array; sort: number }>(
       `SELECT p.name, p.sort, k.digest, k.sealed FROM (

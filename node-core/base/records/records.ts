@@ -13,6 +13,7 @@ import { currentAllowance } from '../allowance.ts'
 import { subjectsOf } from '../subjects.ts'
 import { type Collection, recordId, recordName } from './collection.ts'
 import { createCommits } from './commit.ts'
+import { createDerived, type Derived } from './derived.ts'
 import { createMemo, type Memo } from './memo.ts'
 import {
   concurrentKeys,
@@ -46,7 +47,9 @@ interface UpdateOptions {
    */
   subject?: string
 }
-export interface Records extends RecordReader, Memo {
+export interface Records extends RecordReader, Derived, Pick<Memo, 'cached'> {
+  /** Call it after each commit to the log, with what its `CommitListener` is given. */
+  invalidate(changed: readonly ChangedRecord[] | undefined, libraryOnly?: boolean): void
   /**
    * Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild, and while a rule
    * is damaged or may be among a revoked device's waiting changes.
@@ -93,6 +96,7 @@ export function createRecords(deps: RecordsDeps): Records {
   const inTurn = createLocks()
   const commits = createCommits((changes, queries) => deps.append(deps.account, changes, undefined, queries))
   const memo = createMemo()
+  const { derived, outdate } = createDerived(committed)
   let queued = 0
 
   async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>, isShared: boolean): Promise<Result> {
@@ -169,7 +173,12 @@ export function createRecords(deps: RecordsDeps): Records {
     assertRebuilt: () => assertIndexed(deps, 'reading'),
     overruled: () => overruledVersions(deps),
     concurrent: (collection) => concurrentKeys(deps, collection),
-    ...memo,
+    cached: memo.cached,
+    derived,
+    invalidate(changed, libraryOnly) {
+      memo.invalidate(changed)
+      if (!libraryOnly) outdate(changed)
+    },
     isEmpty: (collection) =>
       memo.cached([collection], '\0empty', async () => (await committed.scan(collection, { limit: 1 })).rows.length === 0),
     update(work, { subject } = {}) {

@@ -60,8 +60,8 @@ export function createCircleIndex({ context, responses, timeline }: FeedDeps) {
     for (const [key, slot] of [...slots.entries()])
       if (slot.account === account && (post === undefined || slot.changed.add(post).size > MAX_CHANGED)) slots.delete(key)
   }
-  context.onCommit((account, contentOnly, changed) => {
-    if (!changed && !contentOnly) outdate(account)
+  context.onCommit((account, _contentOnly, changed, _midImport, libraryOnly) => {
+    if (!changed && !libraryOnly) outdate(account)
     for (const { collection, key, group } of changed ?? []) {
       if (collection === loggedPosts.name) outdate(account, key)
       // A response is deleted only with its post.

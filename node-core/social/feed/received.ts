@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { feed, ReceivedPosts } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { FeedDeps } from './deps.ts'
@@ -11,7 +11,18 @@ import { countPosts } from './post-counts.ts'
 import type { Posts } from './posts.ts'
 import { loggedPosts } from './timeline.ts'
 
+interface PostSize extends Pick<ReceivedPosts, 'circle' | 'bytes'> {
+  blob: BlobId | undefined
+  /** Set once the package has arrived. It then stays for as long as its post. */
+  packageBytes?: number | undefined
+}
+
 const POSTS_PER_STEP = 50
+
+const sizeOf = (account: Did, post: StoredPost): PostSize | null =>
+  post.author === account
+    ? null
+    : { circle: post.circle ?? null, bytes: Buffer.byteLength(JSON.stringify(post)), blob: post.package?.blob }
 
 export function receivedHandlers(
   deps: FeedDeps,
@@ -33,11 +44,12 @@ export function receivedHandlers(
     'feed.count-posts': countPosts(deps),
     async 'feed.storage'(_, { account, signal }) {
       const byCircle = new Map<string | undefined, ReceivedPosts>()
-      for await (const post of received(account, signal)) {
-        const sum = byCircle.get(post.circle?.id) ?? { circle: post.circle ?? null, posts: 0, bytes: 0 }
-        const inPackage = (post.package && (await blobs.size(account, post.package.blob))) ?? 0
+      for (const post of await records(account).derived(loggedPosts, 'sizes', ({ value }) => sizeOf(account, value.post))) {
+        signal.throwIfAborted()
+        if (post.blob) post.packageBytes ??= await blobs.size(account, post.blob)
+        const sum = byCircle.get(post.circle?.id) ?? { circle: post.circle, posts: 0, bytes: 0 }
         sum.posts++
-        sum.bytes += Buffer.byteLength(JSON.stringify(post)) + inPackage
+        sum.bytes += post.bytes + (post.packageBytes ?? 0)
         byCircle.set(post.circle?.id, sum)
       }
       return { items: [...byCircle.values()].sort((a, b) => b.bytes - a.bytes), next: null }

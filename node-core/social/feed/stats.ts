@@ -37,8 +37,8 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
   const outdate = (account: number, post: string | undefined): void =>
     post === undefined ? cache.clear(account) : cache.delete(account, post)
 
-  context.onCommit((account, _, changed) => {
-    if (!changed) cache.clear(account)
+  context.onCommit((account, _contentOnly, changed, _midImport, libraryOnly) => {
+    if (!changed && !libraryOnly) cache.clear(account)
     for (const { collection, key, group } of changed ?? []) {
       if (collection === savedPosts.name) outdate(account, key)
       else if (collection === loggedResponses.name) outdate(account, group && postOfGroup(group))

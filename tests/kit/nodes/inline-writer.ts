@@ -37,8 +37,8 @@ export const inlineWriter =
       clock,
       random: systemRandom,
       readBlob: (owner, id) => (files ? readWholeBlob(files, owner, id) : unsupported()),
-      onCommit: (account, contentOnly = false, records, midImport = false) =>
-        notify({ news: 'commit', account, contentOnly, records, midImport }),
+      onCommit: (account, contentOnly = false, records, midImport = false, libraryOnly = false) =>
+        notify({ news: 'commit', account, contentOnly, records, midImport, libraryOnly }),
     })
     function open(account: OpenAccount): Promise<void> {
       accounts.set(account.did, account)
