@@ -2,7 +2,7 @@
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type Blame, RUNNING_MS, type sessions } from '../../contract/api/library/sessions.ts'
-import { sources } from '../../contract/content.ts'
+import { type Source, sources } from '../../contract/content.ts'
 import { DAY, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, Cursor } from '../../contract/ids.ts'
@@ -46,7 +46,10 @@ export interface Sessions extends Feature<typeof sessions> {
   blame(call: ScopedCall, project: string | undefined, request: BlameRequest, readable?: Readable): Promise<Blame>
 }
 
-type Row = Pick<StoredRow, 'id' | 'version' | 'updated' | 'source'>
+type Row = Pick<StoredRow, 'id' | 'version' | 'updated'>
+
+/** The sources of the user's own sessions. Earlier releases stored SpecStory's sessions as transcripts. */
+const workSources = sources.filter((source) => isAgentSession(source) || source === 'transcript')
 
 const WEEK = 7 * DAY
 const WEEKS = 52
@@ -74,9 +77,9 @@ export function createSessions(
   }
 
   /** Newest first. */
-  async function rowsOf(account: ScopedAccount, project: string | undefined): Promise<Row[]> {
-    const ids = await matchingIdsQuery(library.facets, account, project ? { project: [project] } : {})
-    const sql = `SELECT id, version, updated, source FROM conversation WHERE account = ? AND id IN (${ids.sql}) ORDER BY updated DESC`
+  async function rowsOf(account: ScopedAccount, project: string | undefined, source?: readonly Source[]): Promise<Row[]> {
+    const ids = await matchingIdsQuery(library.facets, account, { project: project ? [project] : undefined, source })
+    const sql = `SELECT id, version, updated FROM conversation WHERE account = ? AND id IN (${ids.sql}) ORDER BY updated DESC`
     return await context.reader.all<Row>(sql, [account.id, ...ids.parameters])
   }
 
@@ -87,9 +90,7 @@ export function createSessions(
     readable?: Readable,
   ): Promise<Blame> {
     const account = scoped(accountOf, call)
-    // Earlier releases stored SpecStory's sessions as transcripts.
-    const mayEdit = (source = ''): boolean => isAgentSession(source) || source === 'transcript'
-    const rows = (await rowsOf(account, project)).filter(({ source }) => mayEdit(sources[source]))
+    const rows = await rowsOf(account, project, workSources)
     const search = createBlame(library, request, readable)
     const until = clock.monotonic() + BLAME_READING_MS
     const pending = await mapInSteps(rows, TURNS_PER_STEP, async (some) => {
@@ -109,10 +110,10 @@ export function createSessions(
   }
 
   /** A project with its conversations, newest first. */
-  async function open(call: ScopedCall, id: string) {
+  async function open(call: ScopedCall, id: string, source?: readonly Source[]) {
     const account = scoped(accountOf, call)
     const project = await findProject(await groups(account.id), call.scope, id)
-    return { account, project, rows: await rowsOf(account, project.id) }
+    return { account, project, rows: await rowsOf(account, project.id, source) }
   }
 
   /** The facts that are stored, and as many more as can be read in a short time. */
@@ -200,10 +201,8 @@ export function createSessions(
         return { weeks }
       },
       async 'projects.work'(given, call) {
-        const { account, project, rows } = await open(call, given.project)
-        // A saved post is someone else's work.
-        const own = rows.filter(({ source }) => sources[source] !== 'vivim')
-        const { known, pending } = await factsSoFar(account, own, call.signal)
+        const { account, project, rows } = await open(call, given.project, workSources)
+        const { known, pending } = await factsSoFar(account, rows, call.signal)
         const titled = async <T extends { conversation: ConversationId }>(place: T) => ({
           ...place,
           title: (await library.find(account, place.conversation).catch(ignoreErrors('not-found')))?.head.title ?? null,

@@ -73,7 +73,7 @@ export interface SharingServices {
   circles: Circles
   transfer: BlobTransfer
   tunnel: Pick<Tunnel, 'links'>
-  library: LibraryReads & Pick<Handlers<Api>, 'conversations.list'>
+  library: LibraryReads
   onImportReport(find: FindOutdatedShares): void
   /** Repairs the conversations of these items now, if an earlier release stored them and their turn has not come. */
   repairSessions(account: Did, items?: readonly string[]): Promise<void>

@@ -4,20 +4,19 @@
  */
 
 import { copiesIn, copiesOf } from '../../base/sources/index.ts'
-import { conversations as conversationMethods } from '../../contract/api/library/conversations.ts'
 import type { FindOutdatedShares } from '../../contract/api/library/imports.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../contract/library/inline-markers.ts'
 import { anyStandIn } from '../../contract/social/stand-ins.ts'
+import { importedAmong, scoped } from '../../library/conversations/index.ts'
 import { stripEmbeddedImages } from '../../library/redaction/index.ts'
 import { asShown } from './content/as-shown.ts'
-import { type AccountCall, pages, selectUnits } from './content/select.ts'
+import { type AccountCall, selectUnits } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
 import { type Snapshot, shares } from './store.ts'
 
-const listInput = conversationMethods['conversations.list'].input
 const linesOf = (text: string): string[] => text.split('\n').map((line) => line.trim())
 
 /** Whether the share has a file, or a line of a prompt or an answer, that the same choices no longer select. A stand-in matches any text. */
@@ -56,12 +55,8 @@ export async function outdatedShares(
 ): ReturnType<FindOutdatedShares> {
   const { account } = call
   const records = deps.context.records(account)
-  if ((await copiesIn(deps.context, account, shares)).length === 0) return []
-  const conversations: string[] = []
-  for await (const { id } of pages((cursor) =>
-    deps.library['conversations.list'](listInput.parse({ import: run, unchanged: true, limit: 200, cursor }), call),
-  ))
-    conversations.push(id)
+  const shared = (await copiesIn(deps.context, account, shares)).flatMap(({ sources }) => sources ?? [])
+  const conversations = await importedAmong(deps.context, scoped(deps.context.accountOf, call), run, shared)
   const found: Awaited<ReturnType<FindOutdatedShares>> = []
   for (const key of await copiesOf(deps.context, account, shares, conversations)) {
     const { id, snapshot, draft } = (await records.get(shares, key)) ?? {}

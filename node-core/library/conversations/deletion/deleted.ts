@@ -6,7 +6,7 @@ import { selectEach } from '../../../util/select-each.ts'
 import { conversationHash } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
 
-type Store = { reader: Reader; keysOf: KeysOf }
+export type Store = { reader: Reader; keysOf: KeysOf }
 
 const columnOf = (name: string): string =>
   `(SELECT c.${name} FROM conversation c WHERE c.account = ? AND c.name = v.name) AS ${name}`

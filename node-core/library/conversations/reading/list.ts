@@ -2,8 +2,9 @@
 
 import { type Source, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import type { Cursor } from '../../../contract/ids.ts'
+import { type Cursor, fromBase32, type ImportId } from '../../../contract/ids.ts'
 import type { Query, Value } from '../../../ports/storage.ts'
+import { type Store, statesOf } from '../deletion/deleted.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
 import { facetKinds } from '../facets/facets.ts'
 import { type ScopedAccount, whereOpen } from '../reading/scoped.ts'
@@ -89,6 +90,25 @@ export async function matchingIdsQuery(
 ): Promise<Query> {
   const { sql, parameters } = await filtered(facets, account, filters)
   return { sql: `SELECT c.id ${sql}`, parameters }
+}
+
+/** Those of `ids` that an import read, whether or not it changed them. */
+export async function importedAmong(
+  store: Store,
+  account: ScopedAccount,
+  run: ImportId,
+  ids: Iterable<string>,
+): Promise<string[]> {
+  const known = [...(await statesOf(store, account.id, ids))]
+  const open = await whereOpen(account, 'c.id')
+  const rows = await store.reader.all<{ id: number }>(
+    `SELECT c.id FROM conversation c WHERE c.account = ? AND c.id IN (SELECT value FROM json_each(?))
+      AND c.state = ${states.shown} AND c.document = 0 AND ${open.sql} AND EXISTS (
+        SELECT 1 FROM import_item i WHERE i.account = c.account AND i.import = ? AND i.conversation = c.id AND i.outcome < 3)`,
+    [account.id, JSON.stringify(known.map(([, { id }]) => id)), ...open.parameters, fromBase32(run)],
+  )
+  const imported = new Set(rows.map(({ id }) => id))
+  return known.flatMap(([id, row]) => (imported.has(row.id) ? id : []))
 }
 
 export const cursorOf = (row: StoredRow, order: 'updated' | 'created'): Cursor =>
