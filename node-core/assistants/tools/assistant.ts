@@ -13,6 +13,7 @@ import { problemKinds } from '../../contract/problem-kinds.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
 import { type Groups, isSession, shownQuestions } from '../../library/projects/index.ts'
 import type { AssistantText } from '../../library/redaction/index.ts'
+import { foreground } from '../../util/foreground.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp, OnAccess } from '../host.ts'
@@ -136,7 +137,7 @@ export function createAssistant(
     return (await isIncomplete(account)) ? NOT_SYNCED : undefined
   }
 
-  async function run(
+  async function runTool(
     account: Did,
     given: Access,
     tool: ToolName,
@@ -166,6 +167,9 @@ export function createAssistant(
       throw error
     }
   }
+
+  /** Someone waits for an assistant as for the window, so background work such as the scan for credentials pauses. */
+  const run: typeof runTool = (...call) => foreground.run(() => runTool(...call))
 
   async function authenticate({ headers, hostName }: FastifyRequest, reply: FastifyReply): ReturnType<Tokens['verify']> {
     const secret = /^Bearer (\S{1,200})$/i.exec(headers.authorization ?? '')?.[1]

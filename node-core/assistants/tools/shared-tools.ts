@@ -96,7 +96,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
 
   /** The fix in a post's summary for the error that `query` quotes. */
   async function fixOf(id: string, query: string): Promise<AssistantText | undefined> {
-    const { post } = await call('feed.thread', { id })
+    const { post } = await call('feed.thread', { id, stored: true })
     if (!isReadable(post)) return undefined
     // The summary comes first, so an excerpt nearly always has all of it.
     const isCut = post.truncated && post.content.units.length > 0 && post.content.units.every(isSummaryUnit)
@@ -107,6 +107,15 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
       sourceOf(post),
     )
     return plain(bestFix(texts, query, (text) => text))
+  }
+
+  /** The user's newest shares that have replies, by the time of their latest one. A card may lack it if someone is muted. */
+  async function recentThreads(): Promise<{ id: string; latest: number }[]> {
+    const { items } = await call('feed.list', { person: (await call('account.get', {})).did, limit: RECENT_SHARES })
+    return items
+      .filter((post) => post.replies > 0 && mayReadReplies(post))
+      .map(({ id, lastReply }) => ({ id, latest: lastReply?.published ?? Number.MAX_SAFE_INTEGER }))
+      .sort((a, b) => b.latest - a.latest)
   }
 
   return {
@@ -154,17 +163,19 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     },
 
     async list_replies({ post: wanted, limit, cursor }) {
-      const person = wanted ? undefined : (await call('account.get', {})).did
-      const own = person ? (await call('feed.list', { person, limit: RECENT_SHARES })).items : []
+      const [start, end] = [Number(cursor ?? 0), Number(cursor ?? 0) + limit]
+      const threads = wanted ? [{ id: wanted, latest: Infinity }] : await recentThreads()
       const found: ReplyInPost[] = []
-      for (const id of wanted ? [wanted] : own.flatMap((post) => (post.replies > 0 && mayReadReplies(post) ? post.id : []))) {
+      for (const { id, latest } of threads) {
+        // One reply beyond the page shows that there is another page.
+        if ((found[end]?.reply.published ?? -Infinity) > latest) break
         const { post, replies } = await call('feed.thread', { id })
         if (!mayReadReplies(post)) throw new VivimError('not-found')
         const source = sourceOf(post)
         found.push(...replies.map((reply) => ({ reply, postTitle: post.content.title, source })))
+        found.sort((a, b) => b.reply.published - a.reply.published || a.reply.post.localeCompare(b.reply.post))
       }
-      const [start, end] = [Number(cursor ?? 0), Number(cursor ?? 0) + limit]
-      const page = found.sort((a, b) => b.reply.published - a.reply.published).slice(start, end)
+      const page = found.slice(start, end)
       return {
         items: await Promise.all(page.map((one) => replyOf(one, filter))),
         next: end < found.length ? ownText`${end}` : null,
