@@ -108,6 +108,7 @@ export function createContext(needs: {
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
   let lastOpened: OpenStoreKeychain | undefined
   async function reach(accepts: AcceptsOffline, wishes?: OpenKeychainOptions): Promise<NodeClient> {
+    if (host) return inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account)
     const config = context.config()
     const node = await connect(config, account, accepts, async () => (await context.open(config, wishes)).node)
     if (terminal.interactive && !terminal.json) await (await import('./readers.ts')).sayUnchosenReadersOnce(context, node)
@@ -133,8 +134,7 @@ export function createContext(needs: {
       ),
     connect: (wishes) => reach((digest) => digest === settingsDigest(context.config()), wishes),
     takeOver: (wishes) => reach(() => false, wishes),
-    read: async (wishes) =>
-      host ? inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account) : await reach(() => true, wishes),
+    read: (wishes) => reach(() => true, wishes),
     async keychain(config, { generate = false, recovering = false, unattended = false, typed, onDeriving } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
       if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')

@@ -6,15 +6,16 @@ import type { LocalEndpoint } from '../../app/local-endpoint.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { OFFLINE_HEADER } from '../../http/listeners/local.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import type { InputOf } from '../client/client.ts'
 import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
-import { COMMANDS_PATH, type CommandReply, type CommandRequest } from '../thin/forward.ts'
+import { COMMANDS_PATH, type CommandReply, type CommandRequest, forwardingOf } from '../thin/forward.ts'
 import { PROJECTS_PATH, TOOL_CALLS_PATH } from '../thin/mcp-calls.ts'
 import type { Streams } from './terminal.ts'
 
 const MAX_REQUEST_BYTES = 1 << 20
-/** The client prints a longer output itself, page by page. */
+/** The client prints a longer output itself, page by page, if it may repeat the command. */
 const MAX_OUTPUT_CHARACTERS = 1 << 22
 
 const commandRequest = z.object({
@@ -43,6 +44,7 @@ export async function runCollected(
 ): Promise<CommandReply> {
   const writes: ['stdout' | 'stderr', string][] = []
   const full = new AbortController()
+  const most = forwardingOf(args) === 'once' ? Infinity : MAX_OUTPUT_CHARACTERS
   let size = 0
   const collector = (name: 'stdout' | 'stderr'): Writable =>
     new Writable({
@@ -50,7 +52,7 @@ export async function runCollected(
       write(text: string, _encoding, done) {
         size += text.length
         const last = writes.at(-1)
-        if (size > MAX_OUTPUT_CHARACTERS) full.abort()
+        if (size > most) full.abort()
         else if (last?.[0] === name) last[1] += text
         else writes.push([name, text])
         done()
@@ -71,6 +73,8 @@ export function commandEndpoint(run: Run): LocalEndpoint {
       // Dates are read and printed in the process's time zone.
       if (asked.version !== version || (asked.args[0] !== 'recall' && asked.environment['TZ'] !== process.env['TZ']))
         throw new VivimError('conflict')
+      // A node without the network may have to yield to the command, which only the client can decide.
+      if (forwardingOf(asked.args) === 'once' && response.hasHeader(OFFLINE_HEADER)) throw new VivimError('conflict')
       const reply = await runCollected(run, asked, signal, { dispatch, dataDirectory })
       if (reply.code !== 0 && isClosing()) throw new VivimError('unavailable')
       return reply

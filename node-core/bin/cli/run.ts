@@ -5,7 +5,7 @@ import { dataDirectoryOf } from '../../config/folders.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { loadCommands } from '../commands/load.ts'
 import { allCommandsText, overviewText } from '../commands/overview.ts'
-import { type CommandReply, type CommandRequest, forwardedCommands } from '../thin/forward.ts'
+import { type CommandReply, type CommandRequest, forwardingOf } from '../thin/forward.ts'
 import { type ExitCode, parseLine } from './arguments.ts'
 import { createContext } from './context.ts'
 import { commandEndpoint, runCollected, type Surroundings } from './endpoint.ts'
@@ -43,7 +43,7 @@ function runnerIn(folder: string) {
     let terminal = terminalFor(args.includes('--json'))
     let data: string | undefined
     try {
-      if (host && !forwardedCommands.includes(args[0] ?? '')) throw new VivimError('forbidden')
+      if (host && !forwardingOf(args)) throw new VivimError('forbidden')
       const parsed = parseLine(args, await loadCommands(args))
       if (parsed.kind !== 'run') {
         if (parsed.kind === 'help') terminal.print(parsed.topic ? helpOf(parsed.topic) : overviewText)

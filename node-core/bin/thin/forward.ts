@@ -6,8 +6,22 @@ import { nodeEnvironment, type Place } from '../client/place.ts'
 import { type Connection, send } from './request.ts'
 
 export const COMMANDS_PATH = '/commands'
-/** These only read, ask nothing and open no file that the user names. */
-export const forwardedCommands: readonly string[] = ['search', 'list', 'show', 'recall']
+/** Any node runs these, and the client may repeat them. */
+const readingCommands = ['search', 'list', 'show', 'recall']
+/** These may write, so they must run only once. A name includes its subcommands. */
+const callingCommands = [
+  ...['feed', 'reply', 'like', 'reshare', 'notifications', 'tag', 'untag', 'note'],
+  ...['share list', 'circle list', 'message chats', 'message list', 'message send'],
+]
+/** With such an argument, one of them reads the client's input or files, or asks a question. */
+const needsClient = /^(?:-$|--(?:file|share)(?:=|$))/
+
+/** How a node may run a command line that starts with the command's name. Undefined if only the client can. */
+export function forwardingOf(args: readonly string[]): 'repeatable' | 'once' | undefined {
+  const isNamed = (name: string): boolean => name.split(' ').every((word, at) => word === args[at])
+  if (readingCommands.some(isNamed)) return 'repeatable'
+  return callingCommands.some(isNamed) && !args.some((arg) => needsClient.test(arg)) ? 'once' : undefined
+}
 
 export interface CommandRequest {
   readonly version: string

@@ -2,10 +2,11 @@
  * The commands that agents and scripts run all day, as thin clients of the node. Loading the schemas alone takes longer than a
  * search, so nothing that this folder imports statically may load them. Any other line, and any mistake, is left to `cli/run.ts`.
  */
+import { existsSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { ignoreErrors } from '../../contract/errors.ts'
-import { placeOf } from '../client/place.ts'
-import { commandRequest, forward, forwardedCommands, printReply } from './forward.ts'
+import { placeOf, signalFiles } from '../client/place.ts'
+import { commandRequest, forward, forwardingOf, printReply } from './forward.ts'
 import { connectToNode } from './request.ts'
 
 const text = { type: 'string' } as const
@@ -23,13 +24,23 @@ export async function runThin(line: readonly string[], folder: string, signal: A
   if (first.value === 'mcp') return await (await import('./mcp.ts')).runThinMcp(place, args, signal)
   if (first.value === 'recall')
     return given.hook === undefined ? undefined : await (await import('./hook.ts')).runHook(place, args, given.hook, signal)
-  if (!forwardedCommands.includes(first.value)) return undefined
+  const forwarding = forwardingOf(args)
+  const { isTTY, columns = 100 } = process.stdout
+  // The whole command tells the user once which programs read the library.
+  if (!forwarding || (forwarding === 'once' && isTTY && !existsSync(signalFiles(place.dataDirectory).saidReaders)))
+    return undefined
 
   // The whole command reports a failure.
   const node = await connectToNode(place).catch(ignoreErrors())
   if (!node) return undefined
-  const { isTTY, columns = 100 } = process.stdout
   const request = { ...commandRequest(place, args), ...(isTTY && { columns }) }
-  const reply = await forward(node, request, signal).catch(ignoreErrors())
-  return reply && printReply(reply)
+  try {
+    const reply = await forward(node, request, signal)
+    return reply && printReply(reply)
+  } catch (error) {
+    if (forwarding === 'repeatable') return undefined
+    // The node may have run the command, so running it here could send a reply twice.
+    const say = (line: string): void => void process.stderr.write(`${line}\n`)
+    return (await import('../cli/outcome.ts')).fail(error, { say, json: values['json'] === true })
+  }
 }
