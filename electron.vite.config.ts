@@ -89,7 +89,7 @@ const chunkGroups = [
   // The parts of the frame that load once the first screen has its data.
   {
     name: 'frame',
-    test: /[\\/](live-social|realtime|prefetch-links|unread-badge|unread-count|circle-links|coming-back|delivery-warnings|following-button|new-devices|open-library|own-avatar|problems-button|profile-links)\.tsx$/,
+    test: /[\\/](live-social|realtime|prefetch-links|unread-badge|unread-count|circle-links|coming-back|news-start|delivery-warnings|following-button|new-devices|open-library|own-avatar|problems-button|profile-links)\.tsx$/,
   },
   { name: 'feed', test: /[\\/]screens[\\/]feed[\\/]feed\.tsx$/ },
 ].map((group, at, { length }) => ({ ...group, priority: length - at }))

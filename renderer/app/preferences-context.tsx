@@ -4,9 +4,15 @@ import { type PreferenceManager, type Preferences, usePreferences } from './pref
 const Context = createContext<PreferenceManager | undefined>(undefined)
 export const PreferenceProvider = Context
 
-/** Returns the UI preferences and their setter. */
-export function usePreference(): [Preferences, PreferenceManager['change']] {
+/** Unlike `usePreference`, this does not render the component again after a change. */
+export function usePreferenceManager(): PreferenceManager {
   const keeper = useContext(Context)
   if (!keeper) throw new Error('There are no preferences above this component.')
+  return keeper
+}
+
+/** Returns the UI preferences and their setter. */
+export function usePreference(): [Preferences, PreferenceManager['change']] {
+  const keeper = usePreferenceManager()
   return [usePreferences(keeper), keeper.change]
 }

@@ -29,6 +29,7 @@ import { useSession } from './session/session-context.tsx'
 import { PaletteFallback } from './shell/error-screens.tsx'
 import { FailedReads } from './shell/failed-reads.tsx'
 import { Shell } from './shell/shell.tsx'
+import { useChoosesFirstPage } from './shell/start-page.ts'
 import { UpdatePrompt } from './shell/update-prompt.tsx'
 import { createTabGroup } from './tabs.ts'
 import { UploadsProvider } from './uploads/uploads-provider.tsx'
@@ -60,6 +61,7 @@ export function SignedIn({ client }: { client: Client }) {
   // Group tabs by device, since each tab of a paired browser has its own session. The name must not change when the
   // device signs in: a second stream would not report what changed between the first reads and its own start.
   const paired = usePairedDevice()
+  const choosesFirstPage = useChoosesFirstPage()
   const session = device ?? id ?? paired
   const held = useOffline()
   const isAway = useCallback(() => held?.offline.currentState.figures?.away === true, [held])
@@ -91,12 +93,12 @@ export function SignedIn({ client }: { client: Client }) {
 
   useEffect(() => {
     const abort = new AbortController()
-    // A paired device may start at the feed.
-    if (location.pathname === '/' && !paired) prefetchHome(queries, client)
+    // A paired device, or a user with friends, may start at the feed.
+    if (location.pathname === '/' && !paired && !choosesFirstPage) prefetchHome(queries, client)
     const tabs = createTabGroup(window, `stream ${session ?? ''}`, toBase32(random(10)))
     setLive(connectLive(client, tabs, reloaderOf(queries).changed, now, abort.signal))
     return () => abort.abort()
-  }, [client, queries, session, paired, random, now])
+  }, [client, queries, session, paired, choosesFirstPage, random, now])
   const shared = useMemo(() => live && overLive(client, live), [client, live])
   const writes = useMemo(
     () => live && createWrites(client, queries, live, isAway, random),

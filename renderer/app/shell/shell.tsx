@@ -13,14 +13,14 @@ import { useText } from '../language/language.tsx'
 import { useOfflineState, usePairedDevice } from '../offline-context.tsx'
 import { usePreference } from '../preferences-context.tsx'
 import { useSettled } from '../preload.ts'
-import { lazyDeviceStart } from './device-start-part.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { isMac } from './is-mac.ts'
 import { ProfileMenu } from './profile-menu.tsx'
 import css from './shell.module.css'
 import { Sidebar } from './sidebar.tsx'
 import { narrowWindow, SidebarScroller } from './sidebar-context.ts'
-import { useIsStarting } from './start-page.ts'
+import { useChoosesFirstPage, useIsStarting } from './start-page.ts'
+import { lazyDeviceStart, lazyNewsStart } from './start-parts.ts'
 import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
@@ -126,13 +126,22 @@ function StartPage({ settled, children }: { settled: boolean; children: ReactNod
   const isDevice = usePairedDevice() !== undefined
   const isStarting = isOpen && !isDevice
   const [{ hadFriends }] = usePreference()
+  const [isChoosing, setChoosing] = useState(useChoosesFirstPage())
+  const showLibrary = useCallback(() => setChoosing(false), [])
+  const meanwhile = (
+    <div data-deferred>
+      <Loading />
+    </div>
+  )
+  const page =
+    isStarting && isChoosing && path === '/' ? <lazyNewsStart.Part showLibrary={showLibrary} meanwhile={meanwhile} /> : children
   return (
     <>
       <ErrorBoundary fallback={null}>
         <Suspense>{((isStarting && hadFriends) || settled) && <ComingBack isStarting={isStarting} end={endStart} />}</Suspense>
       </ErrorBoundary>
       <ScreenBoundary>
-        {isOpen && isDevice && path === '/' ? <lazyDeviceStart.Part end={endStart} meanwhile={<Loading />} /> : children}
+        {isOpen && isDevice && path === '/' ? <lazyDeviceStart.Part end={endStart} meanwhile={<Loading />} /> : page}
       </ScreenBoundary>
     </>
   )
