@@ -1,4 +1,5 @@
 /** Derives the tray's icon and status from the node's state. */
+import type { Headline } from '../../node-core/contract/api/overview.ts'
 import { problemKindOf } from '../../node-core/contract/problem-kinds.ts'
 import type { NodeState } from '../node/node-state.ts'
 import type { NodeView } from './watch.ts'
@@ -23,18 +24,13 @@ export type TrayLine =
   | 'starting'
   | 'failed'
   | 'given-up'
-  | 'stopped'
   | 'locked'
   | 'paused'
   | 'trouble'
   | 'unreached'
   | 'importing'
   | 'syncing'
-  | 'tunnel-down'
-  | 'tunnel'
-  | 'peers'
-  | 'network'
-  | 'local'
+  | Headline
 
 export interface TrayState {
   readonly picture: TrayIcon
@@ -49,7 +45,7 @@ export function trayState({ node, locked, paused, view, titles }: TrayFacts): Tr
   const line = lineOf(node, locked, paused, view)
   return {
     line,
-    picture: pictureOf(line),
+    picture: line === view?.overview?.headline && view.overview.tone === 'warning' ? 'trouble' : pictureOf(line),
     recent,
     unread: locked ? 0 : (view?.unread ?? 0),
     problems: locked ? [] : (view?.problems ?? []),
@@ -60,13 +56,13 @@ function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeVie
   if (locked) return 'locked'
   if (node.state !== 'ready') return node.state
   if (!view) return 'starting'
-  if (view.problems.some((kind) => !problemKindOf(kind)?.isPrecaution)) return 'trouble'
+  if (!view.overview || view.problems.some((kind) => !problemKindOf(kind)?.isPrecaution)) return 'trouble'
   if (view.importing) return 'importing'
   if (paused) return 'paused'
   if (view.nodes.some(({ trouble }) => trouble)) return 'unreached'
-  if (view.connection === 'tunnel-down') return view.connection
+  if (view.overview.tone === 'warning') return view.overview.headline
   if (view.nodes.some(({ behind }) => behind)) return 'syncing'
-  return view.connection ?? (view.network ? 'network' : 'local')
+  return view.overview.headline
 }
 
 const pictures: Readonly<Partial<Record<TrayLine, TrayIcon>>> = {
@@ -74,7 +70,6 @@ const pictures: Readonly<Partial<Record<TrayLine, TrayIcon>>> = {
   'given-up': 'trouble',
   'trouble': 'trouble',
   'unreached': 'trouble',
-  'tunnel-down': 'trouble',
   'locked': 'locked',
   'paused': 'paused',
   'importing': 'syncing',

@@ -9,17 +9,23 @@ import { type TrayFacts, trayIcons, trayState } from './state.ts'
 import { createWatch, type NodeView } from './watch.ts'
 
 const id = 'abcdefghijklmnopqrstuvwxya'
-const calm: NodeView = { network: false, importing: false, problems: [], nodes: [], recent: [{ id, title: 'Lisbon' }] }
+const calm: NodeView = {
+  overview: { headline: 'local', tone: 'neutral' },
+  importing: false,
+  problems: [],
+  nodes: [],
+  recent: [{ id, title: 'Lisbon' }],
+}
 const facts: TrayFacts = { node: { state: 'ready' }, locked: false, paused: false, view: calm, titles: true }
 const failed: NodeState = { state: 'failed', error: new VivimError('store-locked'), again: true }
 
 describe('the system tray', () => {
   it.each([
     [{}, 'local', 'on'],
-    [{ view: { ...calm, network: true } }, 'network', 'on'],
-    [{ view: { ...calm, connection: 'peers' } }, 'peers', 'on'],
-    [{ view: { ...calm, network: true, connection: 'tunnel' } }, 'tunnel', 'on'],
-    [{ view: { ...calm, network: true, connection: 'tunnel-down' } }, 'tunnel-down', 'trouble'],
+    [{ view: { ...calm, overview: { headline: 'mail', tone: 'good' } } }, 'mail', 'on'],
+    [{ view: { ...calm, overview: { headline: 'relay-down', tone: 'warning' } } }, 'relay-down', 'trouble'],
+    [{ view: { ...calm, overview: { headline: 'relay-down', tone: 'warning' }, importing: true } }, 'importing', 'syncing'],
+    [{ view: { ...calm, overview: undefined } }, 'trouble', 'trouble'],
     [{ view: { ...calm, importing: true } }, 'importing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'syncing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: false, trouble: true }] } }, 'unreached', 'trouble'],
@@ -109,7 +115,6 @@ it('lists problems in the tray’s menu, once for each label', () => {
 
 describe('the node’s status in the tray', () => {
   const status = {
-    reach: 'machine',
     imports: { running: 0, waiting: 1 },
     nodes: [{ behind: { here: 0, there: 2 }, trouble: null }],
   }
@@ -134,8 +139,7 @@ describe('the node’s status in the tray', () => {
         return new Response(body)
       }
       if (path.endsWith('/problems')) return Response.json({ items: [{ kind: 'no-backup' }] })
-      if (path.endsWith('/tunnel')) return Response.json({ state: 'connecting' })
-      if (path.endsWith('/network')) return Response.json({ state: 'running' })
+      if (path.endsWith('/overview')) return Response.json({ headline: 'address-down', tone: 'warning', home: 'NAS' })
       return Response.json(path.endsWith('/status') ? status : { items: [{ id, title: 'Lisbon', more: 1 }] })
     }
     const watch = createWatch({
@@ -182,11 +186,10 @@ describe('the node’s status in the tray', () => {
     await expect
       .poll(() => watch.view)
       .toEqual({
-        network: false,
         importing: true,
         problems: ['no-backup'],
         nodes: [{ behind: true, trouble: false }],
-        connection: 'tunnel-down',
+        overview: { headline: 'address-down', tone: 'warning' },
         recent: [{ id, title: 'Lisbon' }],
       })
     await expect.poll(() => next().map(({ milliseconds }) => milliseconds)).toEqual([30_000])

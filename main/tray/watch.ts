@@ -1,14 +1,13 @@
 /** Fetches node status for the tray: after change events (throttled), and every 30 seconds otherwise. */
 import { z } from 'zod'
+import { headline, type NodeOverview, tone } from '../../node-core/contract/api/overview.ts'
 import { entityPattern } from '../../node-core/contract/ids.ts'
 import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
 import type { NodeAddress } from '../node/node-state.ts'
 
 export interface NodeView {
-  /** Whether other machines can reach the node. */
-  readonly network: boolean
-  /** The state of the tunnel or, without one, of the peer. Absent if both are off. */
-  readonly connection?: 'tunnel' | 'tunnel-down' | 'peers'
+  /** How friends reach the node, as the Network page says it. Undefined if the node cannot tell, as with damaged data. */
+  readonly overview: Pick<NodeOverview, 'headline' | 'tone'> | undefined
   /** Unread notifications. Absent if there are none. */
   readonly unread?: number
   readonly importing: boolean
@@ -38,14 +37,13 @@ const intervalsMs = { least: 3000, most: 30_000, again: 10_000 } as const
 const maxRecent = 7
 
 const statusShape = z.object({
-  reach: z.string(),
   imports: z.object({ running: z.number(), waiting: z.number() }),
   nodes: z.array(
     z.object({ behind: z.object({ here: z.number(), there: z.number() }).nullable(), trouble: z.unknown().nullable() }),
   ),
 })
 const problemsShape = z.object({ items: z.array(z.object({ kind: z.string() })) })
-const stateShape = z.object({ state: z.string() })
+const overviewShape = z.object({ headline, tone })
 const unreadShape = z.object({ unread: z.number() })
 const recentShape = z.object({
   items: z.array(z.object({ id: z.string().regex(entityPattern), title: z.string().nullable() })),
@@ -84,13 +82,11 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
       const status = statusShape.parse(await json(send, address, '/api/v1/status', signal))
       const path = `/api/v1/conversations?limit=${maxRecent}`
       const { items } = titles() ? recentShape.parse(await json(send, address, path, signal)) : { items: [] }
-      const stateAt = async (at: string) => stateShape.parse(await json(send, address, at, signal)).state
-      const connection = connectionOf(await stateAt('/api/v1/tunnel'), await stateAt('/api/v1/network'))
+      const overview = overviewShape.safeParse(await json(send, address, '/api/v1/overview', signal).catch(() => {})).data
       const notices = await json(send, address, '/api/v1/notifications?limit=1', signal)
       const unread = unreadShape.safeParse(notices).data?.unread
       const problems = problemsShape.parse(await json(send, address, '/api/v1/problems', signal)).items.map(({ kind }) => kind)
-      if (!signal.aborted)
-        become({ ...viewOf(status, items, problems), ...(connection && { connection }), ...(unread && { unread }) })
+      if (!signal.aborted) become({ ...viewOf(status, items, problems), overview, ...(unread && { unread }) })
     } catch {
       // The node is stopped or busy. Keep the last status.
     } finally {
@@ -155,17 +151,11 @@ async function json(send: typeof fetch, { origin, token }: NodeAddress, path: st
   return await answer.json()
 }
 
-function connectionOf(tunnel: string, peer: string): NodeView['connection'] {
-  if (tunnel !== 'off') return tunnel === 'up' ? 'tunnel' : 'tunnel-down'
-  return peer === 'running' ? 'peers' : undefined
-}
-
 const viewOf = (
-  { reach, imports, nodes }: z.output<typeof statusShape>,
+  { imports, nodes }: z.output<typeof statusShape>,
   recent: NodeView['recent'],
   problems: NodeView['problems'],
-): NodeView => ({
-  network: reach === 'network',
+): Omit<NodeView, 'overview'> => ({
   importing: imports.running + imports.waiting > 0,
   problems,
   nodes: nodes.map(({ behind, trouble }) => ({

@@ -259,6 +259,22 @@ export const features = socialFeatures
         local: { ...devices.handlers, ...pairing.handlers },
       }),
   })
+  .add('overview', {
+    hosted: ['overview'],
+    async create(context, { delivery, p2p, mail, tunnel, networkCheck, computers, devices, sync, profiles, urls }) {
+      return (await import('./overview/feature.ts')).createOverview(context, {
+        handlers: { ...p2p.handlers, ...mail.handlers, ...networkCheck.handlers, ...computers.handlers, ...devices.handlers },
+        delivery,
+        tunnel,
+        sync,
+        urls,
+        deviceUrls: () => devices.reached().addresses,
+        lastRequests: (account) =>
+          devices.sessions.list(account).flatMap(({ device, used }) => (device ? { device: device.did, time: used } : [])),
+        storedName: profiles.directory.storedName,
+      })
+    },
+  })
 
 export const declarations = [...libraryFeatures.declarations, ...features.declarations]
 

@@ -1,4 +1,5 @@
 /** A chat as Claude would export it, which made a document with sources, a diagram and a small page. */
+import { claudeExport } from './import-session.ts'
 
 const wiki = 'https://en.wikipedia.org/wiki'
 const cited = [
@@ -98,15 +99,4 @@ const turns = [
   ],
 ]
 
-export function balconyExport(now: number): object[] {
-  const at = new Date(now).toISOString()
-  const times = { created_at: at, updated_at: at }
-  const messages = turns.map((content, n) => ({
-    uuid: `balcony-${n}`,
-    sender: n % 2 ? 'assistant' : 'human',
-    text: '',
-    content,
-    ...times,
-  }))
-  return [{ uuid: 'balcony', name: 'Tomatoes on the balcony', ...times, chat_messages: messages }]
-}
+export const balconyExport = (now: number): object[] => claudeExport('balcony', 'Tomatoes on the balcony', turns, now)

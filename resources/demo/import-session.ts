@@ -32,6 +32,20 @@ export async function importSession(node: NodeClient, session: { id: string; tit
   return await importJson(node, 'session.json', { info, messages })
 }
 
+/** One chat as Claude would export it. `turns` has the content of each message, and begins with the user's. */
+export function claudeExport(id: string, title: string, turns: readonly object[][], now: number): object[] {
+  const at = new Date(now).toISOString()
+  const times = { created_at: at, updated_at: at }
+  const messages = turns.map((content, n) => ({
+    uuid: `${id}-${n}`,
+    sender: n % 2 ? 'assistant' : 'human',
+    text: '',
+    content,
+    ...times,
+  }))
+  return [{ uuid: id, name: title, ...times, chat_messages: messages }]
+}
+
 /** Imports a file with this name and value, and returns the ids to share. */
 export async function importJson(node: NodeClient, name: string, value: object) {
   const { id } = await node.upload('imports.upload', { name }, Readable.from([Buffer.from(JSON.stringify(value))]))

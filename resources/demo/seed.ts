@@ -1,13 +1,13 @@
 /** Fills the demo's accounts through the API, as their users would in a week. The accounts and their posts are fictional. */
 
-import { createReadStream } from 'node:fs'
+import { createReadStream, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { InputOf, NodeClient } from '../../node-core/bin/client/client.ts'
 import { did } from '../../node-core/contract/api/fields.ts'
 import { balconyExport } from './balcony.ts'
 import { seedFollowedSession } from './followed-session.ts'
-import { importJson, importSession } from './import-session.ts'
+import { claudeExport, importJson, importSession } from './import-session.ts'
 import { longSession, longTurns } from './long-session.ts'
 
 const PATIENCE_MS = 60_000
@@ -28,6 +28,8 @@ interface Demo {
   readonly sample: string
   /** Sets the nodes' clock. It only moves forward. */
   hoursAgo(hours: number): void
+  /** Tells the user which step begins. */
+  progress(step: string): void
 }
 
 async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
@@ -42,9 +44,16 @@ async function importFrom(node: NodeClient, path: string): Promise<void> {
   const { id } = await node.call('imports.open', { paths: [path] })
   for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
 }
-const written = (name: string): string => join(import.meta.dirname, 'conversations', `${name}.md`)
 
-export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void> {
+/** Imports a file of `conversations` as an export, because a transcript has no dates. */
+async function importWritten(node: NodeClient, name: string, hoursAgo: number): Promise<void> {
+  const file = readFileSync(join(import.meta.dirname, 'conversations', `${name}.md`), 'utf8')
+  const [title = '', ...texts] = file.split(/^## (?:User|Assistant)$/m).map((part) => part.trim())
+  const turns = texts.map((text) => [{ type: 'text', text }])
+  await importJson(node, 'conversations.json', claudeExport(name, title.slice(2), turns, Date.now() - hoursAgo * 3_600_000))
+}
+
+export async function seedDemo({ nodes, sample, hoursAgo, progress }: Demo): Promise<void> {
   const { alice, bob, emi, samir } = nodes
   const everyone = Object.values(nodes)
   const delivered = () =>
@@ -76,6 +85,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     return circle
   }
 
+  progress('Importing conversations')
   await Promise.all(
     Object.entries(nodes).map(async ([handle, node]) => {
       // A throwaway account needs no reminder to write down its phrase, or to make backups.
@@ -85,12 +95,14 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
       await node.call('profile.set', { handle, ...profiles[handle as keyof typeof profiles] })
     }),
   )
+  progress('Making friends')
   for (const friend of [bob, emi]) await Promise.all([follow(alice, friend), follow(friend, alice)])
   await Promise.all([follow(bob, emi), follow(emi, bob), follow(samir, bob), follow(bob, samir)])
   await delivered()
   const lisbon = await circleOf(alice, [bob, emi], 'Lisbon trip', 'Three days in March. Plans, bookings and second thoughts.')
   for (const member of [bob, emi]) await member.call('circles.accept', { circle: lisbon })
 
+  progress('Sharing a week of posts')
   await at(150)
   await share(bob, 'timer for tea', [alice], {
     comment: 'You said your green tea is always bitter. Two minutes, not five!',
@@ -139,7 +151,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   })
   for (const reader of [alice, emi]) await reader.call('feed.like', { id: savings })
   await at(20)
-  await importFrom(alice, written('bicycle'))
+  await importWritten(alice, 'bicycle', 21)
   await share(alice, 'A click', [bob], {
     comment: 'Before you order that part: try this. It cost me a spoonful of grease.',
     highlight:
@@ -147,10 +159,10 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     policy: { people: [await idOf(bob)] },
   })
   await at(9)
-  await importFrom(bob, written('buses'))
+  await importWritten(bob, 'buses', 10)
   await share(bob, 'the bus', [alice], { comment: 'I was not imagining it. #maths', policy: { public: true } })
   await at(7)
-  await importFrom(emi, written('bread'))
+  await importWritten(emi, 'bread', 8)
   const bread = await share(emi, 'sourdough', [alice, bob], {
     comment: 'I blamed the flour for two months. #cooking',
     highlight:
@@ -188,6 +200,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   const spare = 'Three were plenty for us too. I have two spare pots, if you want them.'
   await emi.call('feed.reply', { id: tomatoes, quote: 'Three plants are enough for salads', text: spare })
   await alice.call('feed.reply', { id: tomatoes, quote: 'stand each in a tray of water', text: 'Or give me the key.' })
+  progress('Sending messages and coding sessions')
   await at(2)
   const { id: direct } = await bob.call('chats.open', { who: await idOf(alice) })
   const asked = await bob.call('chats.send', { chat: direct, text: 'I found two flats for Lisbon. Is now a good time to call?' })

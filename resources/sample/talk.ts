@@ -16,10 +16,8 @@ const makeMessage = (role: Role, id: string, parent: string | null, pieces: read
 export const ask = (id: string, parent: string | null, ...pieces: Piece[]): SampleMessage =>
   makeMessage('user', id, parent, pieces)
 /** A model's answer. */
-export const answer = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => ({
-  ...makeMessage('assistant', id, parent, pieces),
-  model: 'sample-model',
-})
+export const answer = (id: string, parent: string, ...pieces: Piece[]): SampleMessage =>
+  makeMessage('assistant', id, parent, pieces)
 /** A tool's result. */
 export const tool = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => makeMessage('tool', id, parent, pieces)
 

@@ -20,9 +20,10 @@ const commands = {
     return await start(args)
   },
   'uninstall-app': async () => (await import('./app-install.mjs')).uninstallApp(),
-  async demo() {
-    await ensureBuilt()
-    return await runNode([join(root, 'resources/demo/demo.ts')])
+  async demo(args) {
+    // With any argument, the demo only prints its help.
+    if (args.length === 0) await ensureBuilt()
+    return await runNode([join(root, 'resources/demo/demo.ts'), ...args])
   },
   async cluster() {
     await ensureBuilt()

@@ -14,7 +14,13 @@ const vivim = join(root, 'out/node/vivim.js')
  * @returns {Promise<number>} the exit code
  */
 export async function start(args) {
-  const electron = args.includes('--headless') || !hasScreen() ? undefined : await fetchElectron()
+  const isHeadless = args.includes('--headless')
+  const noWindow = isHeadless ? undefined : whyNoWindow(process.env, process.platform, process.getuid?.())
+  if (noWindow) {
+    say(`VIVIM opens no window, because ${noWindow}. It runs as a server instead: open the link below in a browser.`)
+    say('To look around with sample accounts first, run “npm run demo”.')
+  }
+  const electron = isHeadless || noWindow ? undefined : await fetchElectron()
   const rest = args.filter((arg) => !['--headless', '--install', '--no-install'].includes(arg))
   const runtime = runtimeProblem()
   if (runtime) say(runtime)
@@ -74,9 +80,16 @@ function serve(args) {
   return runNode([vivim, 'serve', '--open', ...own, ...args], { cwd: callerFolder })
 }
 
-/** Whether a window could be shown; Chromium refuses to run as root on Linux without giving up its sandbox. */
-function hasScreen() {
-  if (process.env['CI'] === 'true' || process.env['SSH_CONNECTION']) return false
-  if (process.platform !== 'linux') return true
-  return Boolean(process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY']) && process.getuid?.() !== 0
+/**
+ * Undefined if a window can be shown.
+ * @param {NodeJS.ProcessEnv} env
+ * @param {NodeJS.Platform} platform
+ * @param {number | undefined} user
+ */
+export function whyNoWindow(env, platform, user) {
+  if (env['CI'] === 'true') return 'the variable CI is set'
+  if (env['SSH_CONNECTION']) return 'this is an SSH session'
+  if (platform !== 'linux') return undefined
+  if (!env['DISPLAY'] && !env['WAYLAND_DISPLAY']) return 'there is no display (neither DISPLAY nor WAYLAND_DISPLAY is set)'
+  return user === 0 ? 'the desktop app’s sandbox does not run as root' : undefined
 }

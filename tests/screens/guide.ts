@@ -71,6 +71,7 @@ export const guidePictures: Readonly<Record<string, string>> = {
   'circle': 'social-circle',
   'friend': 'social-friend',
   'chat': 'social-chat',
+  'network': 'social-network',
   'link': 'guide-link',
   'share': 'social-share',
   'arrived': 'guide-arrived',

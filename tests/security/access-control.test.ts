@@ -209,6 +209,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'tunnel.programs': 'admin',
   'tunnel.sign-in': 'admin',
   'connection.get': 'read',
+  'overview.get': 'read',
+  'overview.links': 'read',
   'connection.set-lan-access': 'admin',
   'shares.web-address': 'read',
   'devices.list': 'read',

@@ -20,6 +20,8 @@ it('“npm run demo” starts two connected nodes that the CLI can use, and dele
   const links = output.match(/http:\/\/127\.0\.0\.1:\S+/g) ?? []
   expect(await Promise.all(links.map(async (link) => (await fetch(link)).status)), output).toEqual([200, 200])
 
+  expect(output).toMatch(/\[1\/6\] Starting.*\[6\/6\].*Three things to try/s)
+
   const data = /--data "(.+)"/.exec(output)?.[1] ?? ''
   const vivim = async (...args: string[]): Promise<string> =>
     (await promisify(execFile)(process.execPath, ['out/node/vivim.js', ...args, '--data', data])).stdout
@@ -33,6 +35,16 @@ it('“npm run demo” starts two connected nodes that the CLI can use, and dele
   expect(thread).not.toContain('\u001b')
   expect(await vivim('people')).toMatch(/Alice \(@alice@.*following, follows you/)
 
+  expect(await vivim('status')).toMatch(/Friends +VIVIM runs on this computer only.*Peer +this computer only.*Accounts +1 on/s)
+  expect(JSON.parse(await vivim('peers', '--json')).items).toHaveLength(3)
+  const library = JSON.parse(await vivim('list', '--json')).items
+  expect(library.filter(({ updated, created }) => !(updated ?? created))).toEqual([])
+
   demo.kill('SIGINT')
   expect([(await exited)[0], existsSync(data)]).toEqual([0, false])
+})
+
+it('“npm run demo -- --help” describes the demo without starting it', async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, ['resources/demo/demo.ts', '--help'])
+  expect(stdout).toMatch(/^Usage: npm run demo/)
 })

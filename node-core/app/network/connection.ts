@@ -24,7 +24,7 @@ interface ConnectionDeps {
 /** A peer that has just started has had no time to connect. */
 const STARTING_MS = 30_000
 
-const hasAddress = (): boolean =>
+export const hasAddress = (): boolean =>
   Object.values(networkInterfaces()).some((all) => all?.some(({ internal, scopeid }) => !internal && !scopeid))
 
 export function createConnection(

@@ -34,6 +34,7 @@ import { models } from './models.ts'
 import { network } from './network.ts'
 import { networkCheck } from './network-check.ts'
 import { joining, nodes } from './nodes.ts'
+import { overview } from './overview.ts'
 import { pairings } from './pairings.ts'
 import { problems } from './problems.ts'
 import { records } from './records.ts'
@@ -90,6 +91,7 @@ export const api = {
   ...servers,
   ...tunnel,
   ...connection,
+  ...overview,
   ...conversations,
   ...copies,
   ...deleting,

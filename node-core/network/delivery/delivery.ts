@@ -35,10 +35,11 @@ import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createRetry } from './outbound/retry.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
-import { unsentInQueue } from './outbound/status.ts'
+import { unsentInQueue, waitingRecipients } from './outbound/status.ts'
 import { withBridgedStates } from './outbound/tracking.ts'
 import { createOwnAddresses } from './own-addresses.ts'
 import { createOwnComputers } from './own-computers.ts'
+import { createPaths, type Paths } from './paths.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createPeriodKeys } from './period-keys.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
@@ -59,6 +60,8 @@ export interface DeliveryDeps {
   localUrl(): string | null
 }
 interface DeliveryFeature extends TransportHost, Feature<typeof methods> {
+  readonly paths: Paths
+  waitingFor(account: Did): Promise<Map<ActorId, 'here' | 'mailbox'>>
   /** The document at `/.well-known/vivim`. Error: `not-found`. */
   describeInstance(): object
 }
@@ -169,6 +172,7 @@ export async function createDelivery(
   })
   const lastHeard = createLastHeard(context, tasks)
   const witness = createWitness(context, tasks)
+  const paths = createPaths(context)
   const clocks = createPeerClocks(clock)
   const renewals = createRenewals(context)
   const answers = createMailedReplyStore(context)
@@ -218,6 +222,7 @@ export async function createDelivery(
     mailer,
     witness,
     metrics,
+    paths,
     transports,
     carriers,
     bridges,
@@ -266,6 +271,8 @@ export async function createDelivery(
     ...cryptography,
     ...createRequests(context, { identities, answers, sender, witness, tasks }),
     witness,
+    paths,
+    waitingFor: (account) => waitingRecipients(context, outbox.queue, account),
     periodKeys,
     http,
     publicUrl,
@@ -358,6 +365,7 @@ export async function createDelivery(
       handshake,
       enabled,
       bridges,
+      paths,
       cardOf: localCard,
       // A cluster advertises no shared inbox, so each recipient gets a request of their own.
       assertIndexed: (owner) =>

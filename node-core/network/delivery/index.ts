@@ -11,6 +11,7 @@ export { cardChanged } from './maintenance.ts'
 export { remoteError, responseError } from './outbound/failures.ts'
 export { computerRecords } from './own-computers.ts'
 export { Parked } from './parking.ts'
+export type { Paths } from './paths.ts'
 export type { Unconfirmed } from './repair-types.ts'
 export { RETRY_FOR_MS } from './tables.ts'
 export type {

@@ -5,6 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import { CONTACTS_PATH } from './discovery.ts'
 import { HANDSHAKE_PATH, type Handshake } from './handshake.ts'
 import type { Inbox } from './inbox.ts'
+import type { Paths } from './paths.ts'
 import type { Bridge } from './types.ts'
 import { parseObject, toText } from './wire/encoding.ts'
 import { isEnvelope, MAX_ENVELOPE_BYTES } from './wire/envelope.ts'
@@ -17,13 +18,14 @@ interface RouteDeps {
   /** `owner` is the account in the address of the inbox, if any. */
   assertIndexed(owner: string | undefined): Promise<void>
   bridges: readonly Bridge[]
+  paths: Pick<Paths, 'arrived'>
   cardOf(account: Did): Promise<Uint8Array | undefined>
 }
 
 const bytesIn = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.alloc(0))
 
 export const deliveryRoutes =
-  ({ inbox, handshake, enabled, bridges, cardOf, assertIndexed }: RouteDeps): FastifyPluginAsync =>
+  ({ inbox, handshake, enabled, bridges, paths, cardOf, assertIndexed }: RouteDeps): FastifyPluginAsync =>
   async (app) => {
     // HTTP signatures cover the exact bytes.
     app.removeAllContentTypeParsers()
@@ -48,6 +50,7 @@ export const deliveryRoutes =
         return reply.code(202).send()
       }
       const answer = await inbox.receiveJson(json)
+      paths.arrived(request.hostName)
       return answer ? reply.type('application/octet-stream').send(answer) : reply.code(202).send()
     }
     for (const path of ['/inbox', '/actor/:did/inbox', '/api/v1/federation/inbox'])

@@ -80,6 +80,8 @@ export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   /** For a mailbox: makes its relay show the time. */
   askTime?(account: Did): Promise<void>
   reaches(to: Contact): boolean
+  /** Whether the connection to `to` passes through a relay. */
+  isRelayed?(to: Contact): boolean
   /**
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
    * A 4xx error that is not retryable rejects the message permanently. After any other error the next transport is tried.

@@ -102,6 +102,11 @@ export function linkDelivery(
       return { peers: shortAddresses(host), relays: activeRelays(host.settings()) }
     },
     reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
+    isRelayed({ instance }) {
+      const id = peerIdOf(instance)
+      const connections = (host.current()?.connections() ?? []).filter((connection) => connection.id === id)
+      return connections.length > 0 && connections.every(({ path }) => path === 'relay')
+    },
     async send(to, envelope, signal, { hasMailbox }) {
       const peer = await host.peer()
       const target = targetOfContact(to)

@@ -213,6 +213,8 @@ export function createDirectory(
     noteInviter,
     resolve,
     person: async (account: Did, id: string) => personOf(id, await profile(account, id)),
+    /** Unlike `person`, it never refreshes the profile. */
+    storedName: async (account: Did, id: string) => personOf(id, (await stored(account, id)).profile).name,
     /** Like `person`, in two queries, for people other than the account. */
     async others(account: Did, ids: readonly string[]): Promise<Person[]> {
       const [cached, kept] = await Promise.all([seen.getMany(account, ids), records(account).getMany(keptProfiles, ids)])

@@ -8,6 +8,7 @@ import { Switch } from '../../components/forms/switch.tsx'
 import css from '../../components/social/social.module.css'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
+import { useOverview } from '../../queries/overview.ts'
 import { useRead } from '../../queries/social.ts'
 import { MailConsent } from './mail-consent.tsx'
 import { NetworkMode } from './network-mode.tsx'
@@ -45,11 +46,12 @@ export function ConnectConsent({ onAccepting = false }: { onAccepting?: boolean 
   )
 }
 
-/** The one recommended way to become reachable, then who can reach the user. */
-export function ConnectOverInternet() {
+/** Who can reach the user, and the one recommended way to become reachable. `offerOnly` is for a page that says the first. */
+export function ConnectOverInternet({ offerOnly = false }: { offerOnly?: boolean }) {
   const text = useText()
   const { data: status } = useNetworkStatus()
   const trouble = useOwnTrouble()
+  const headline = useOverview().data?.headline
   const { data: mailboxes } = useRead(mail['mail.status'], {})
   if (useIsHostedUser() || !status || status.torOnly) return null
   const { mode, ipfs, reach, state } = status
@@ -57,6 +59,7 @@ export function ConnectOverInternet() {
   const isConnected = reach === 'internet'
   const offer = (
     <>
+      {offerOnly && <p>{text('overview.offer')}</p>}
       <ConnectConsent />
       <div>
         <ActionButton
@@ -67,13 +70,18 @@ export function ConnectOverInternet() {
       </div>
     </>
   )
+  // A public address lets friends in, but does not reach those who have none.
+  const step = isConnected
+    ? mode === 'off' && <Disclosure title={text('friends.connect.others')}>{offer}</Disclosure>
+    : !isTrying && offer
+  if (offerOnly) return step && <div className={css.stack}>{step}</div>
+  // The demo's nodes count as connected, though their addresses are on loopback.
+  const line = isConnected && headline === 'local' ? 'overview.then.nobody' : (`friends.reach.${reach}` as const)
   return (
     <div className={css.stack}>
-      <p role="status">{!trouble && text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}</p>
+      <p role="status">{!trouble && text(isTrying && !isConnected ? 'friends.connect.trying' : line)}</p>
       {isTrying && !isConnected && mailboxes?.state === 'unused' && <p className={css.soft}>{text('mail.state.unused')}</p>}
-      {!isTrying && !isConnected && offer}
-      {/* A public address lets friends in, but does not reach those who have none. */}
-      {isConnected && mode === 'off' && <Disclosure title={text('friends.connect.others')}>{offer}</Disclosure>}
+      {step}
     </div>
   )
 }

@@ -13,7 +13,7 @@ import { PageSection } from '../../components/parts.tsx'
 import css from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
-import { MailConsent, MailQuestion, OperatorLink, useMailStatus } from './mail-consent.tsx'
+import { MailQuestion, OperatorLink, useMailStatus } from './mail-consent.tsx'
 import { withCause } from './mail-problem.ts'
 
 const megabytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20)
@@ -25,7 +25,7 @@ export function Mailboxes() {
   // Until the user has chosen a mode, “Connect over the internet” makes the offer.
   if (!status || !peer || !(peer.chosen || status.chosen)) return null
   if (!status.chosen && peer.mode === 'internet') return <MailQuestion />
-  const { enabled, state, today } = status
+  const { state, today } = status
   return (
     <PageSection title={text('mail.title')}>
       <p role="status">{text(`mail.state.${state}`)}</p>
@@ -40,16 +40,6 @@ export function Mailboxes() {
       {status.bounces.map(({ address, person }) => (
         <Bounce key={address} id={person} host={address.replace(/.*@/, '')} />
       ))}
-      {!enabled && <MailConsent candidates={status.candidates} />}
-      {!enabled && (
-        <div>
-          <ActionButton
-            kind="primary"
-            label={text('mail.turn-on')}
-            action={(call) => call(mail['mail.configure'], { enabled: true })}
-          />
-        </div>
-      )}
       <Choices status={status} />
     </PageSection>
   )

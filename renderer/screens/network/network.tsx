@@ -18,19 +18,20 @@ import { Page, PageSection } from '../../components/parts.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
-import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useItems } from '../../queries/api.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
-import { ConnectOverInternet, hasOwnChoices, NetworkChoices } from './connect.tsx'
+import { hasOwnChoices, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
 import { Mailboxes } from './mailboxes.tsx'
 import { OtherComputers } from './other-computers.tsx'
+import { Overview } from './overview/overview.tsx'
 import { CheckRoutes } from './route-check.tsx'
 import { TorOnly } from './web-address/advanced.tsx'
 import { WebAddressSection } from './web-address/section.tsx'
+import { useWebAddressDialog } from './web-address/use-dialog.tsx'
 
 type Report = Output<(typeof delivery)['delivery.diagnose']>
 
@@ -39,22 +40,33 @@ const watched = { watch: true }
 const hasOwnRelays = ({ relays, listed }: NetworkStatus): boolean => relays.length > 0 || listed
 const usesTor = ({ torOnly, torOnlyAtNextStart }: NetworkStatus): boolean => torOnly || torOnlyAtNextStart
 
-/** The state and the next step in plain words. Everything technical is behind “Details”. */
+/** The node at a glance, then each part's details. Everything technical is behind “Details”. */
 export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, watched)
   const isOperator = useRole().data?.role === 'operator'
+  const forLinks = useWebAddressDialog('links')
+  const forProfile = useWebAddressDialog('profile')
+  const dialog = forLinks.dialog || forProfile.dialog
   return (
     <Page title={text('social.nav.network')}>
-      <OwnTrouble plain />
-      {isOperator && <ConnectOverInternet />}
-      {isOperator && <CheckRoutes />}
+      <Overview
+        isOperator={isOperator}
+        getAddress={forLinks.button(text('address.get'))}
+        publishProfile={forProfile.button(text('overview.publish'))}
+      />
+      {dialog}
       <HelpOffers />
       {isOperator && status?.diagnosis.map((finding) => <Finding key={finding.code} finding={finding} />)}
-      {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
-      {isOperator && <Mailboxes />}
-      <WebAddressSection isOperator={isOperator} />
       <Deliveries />
+      {isOperator && <Mailboxes />}
+      {isOperator && !dialog && <WebAddressSection />}
+      {isOperator && (
+        <PageSection title={text('overview.connection')}>
+          <CheckRoutes />
+          {status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
+        </PageSection>
+      )}
       {!status && <Pending error={error} />}
       {status && (
         <Disclosure

@@ -1,4 +1,5 @@
 /** Tests each route on request, and says what works and what to do. */
+import type { ReactNode } from 'react'
 import { networkCheck, type RouteCheck } from '../../../node-core/contract/api/network-check.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -15,33 +16,47 @@ function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
   return text(`mail.problem.${problem === null || problem === 'refused' || problem === 'other-node' ? 'unreachable' : problem}`)
 }
 
-export function CheckRoutes() {
+/** The button that runs the check, and its results: all of them, or `only` those of one route. */
+export function useRouteCheck(label: string, only?: RouteCheck['route']): { button: ReactNode; results: ReactNode } {
   const text = useText()
   const { run, isPending, answer: report, error } = useWrite(networkCheck['network.check'], { reload: false })
+  const checks = report?.checks.filter(({ route }) => route === (only ?? route))
+  return {
+    button: (
+      <Button aria-busy={isPending} onClick={() => run({})}>
+        {label}
+      </Button>
+    ),
+    results: (
+      <>
+        <ErrorNotice error={error} />
+        <div role="status" className={css.stack}>
+          {isPending && <p className={css.soft}>{text('mail.check.running')}</p>}
+          {report && !only && (
+            <Notice kind={report.ok ? 'note' : 'warning'}>
+              <p>{text(report.ok ? 'mail.check.ok' : 'mail.check.none')}</p>
+            </Notice>
+          )}
+          {checks?.map((check) => (
+            <p key={`${check.route} ${check.target}`} className={check.status === 'off' ? css.soft : undefined}>
+              <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
+              {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
+              <br />
+              {withCause(resultOf(check, text), check.status === 'failed', check.cause, text)}
+            </p>
+          ))}
+        </div>
+      </>
+    ),
+  }
+}
+
+export function CheckRoutes() {
+  const { button, results } = useRouteCheck(useText()('mail.check'))
   return (
     <div className={css.stack}>
-      <div>
-        <Button aria-busy={isPending} onClick={() => run({})}>
-          {text('mail.check')}
-        </Button>
-      </div>
-      <ErrorNotice error={error} />
-      <div role="status" className={css.stack}>
-        {isPending && <p className={css.soft}>{text('mail.check.running')}</p>}
-        {report && (
-          <Notice kind={report.ok ? 'note' : 'warning'}>
-            <p>{text(report.ok ? 'mail.check.ok' : 'mail.check.none')}</p>
-          </Notice>
-        )}
-        {report?.checks.map((check) => (
-          <p key={`${check.route} ${check.target}`} className={check.status === 'off' ? css.soft : undefined}>
-            <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
-            {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
-            <br />
-            {withCause(resultOf(check, text), check.status === 'failed', check.cause, text)}
-          </p>
-        ))}
-      </div>
+      <div>{button}</div>
+      {results}
     </div>
   )
 }

@@ -1,12 +1,14 @@
 import { Ellipsis } from 'lucide-react'
 import { useState } from 'react'
 import { Link } from 'wouter'
+import { overview } from '../../../node-core/contract/api/overview.ts'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { type PersonDetails, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { CopyButton } from '../../components/copy-button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
 import { ActionButton } from '../../components/forms/action-button.tsx'
@@ -56,9 +58,13 @@ function Person({ id, own }: { id: string; own: Profile }) {
         <div>
           <h1 dir="auto">{name}</h1>
           <div className={css.row}>
-            <span className={css.soft} dir="ltr">
-              {shortHandle(handle)}
-            </span>
+            {self ? (
+              <OwnAddress handle={handle} />
+            ) : (
+              <span className={css.soft} dir="ltr">
+                {shortHandle(handle)}
+              </span>
+            )}
             {person.follower === 'accepted' && !person.deltaChat && (
               <span className={css.badge}>{text('places.people.follows-you')}</span>
             )}
@@ -83,6 +89,20 @@ function Person({ id, own }: { id: string; own: Profile }) {
           <ProfilePosts person={person} />
         </>
       )}
+    </>
+  )
+}
+
+/** The address that others type. Its host is the home node's, which may be another computer. */
+function OwnAddress({ handle }: { handle: string }) {
+  const text = useText()
+  const address = useRead(overview['overview.get'], {}).data?.rows.fediverse.address ?? `@${handle}`
+  return (
+    <>
+      <span className={css.soft} dir="ltr">
+        {address}
+      </span>
+      {address.includes('@', 1) && <CopyButton content={address} what={text('overview.copy.own')} />}
     </>
   )
 }

@@ -20,6 +20,14 @@ it('returns commands whose name starts with the query separately from those that
   expect(match('').others).toContain('import')
 })
 
+it.each([
+  ['Fediverse', 'node-fediverse'],
+  ['server', 'node-server'],
+  ['peer', 'node-peer'],
+])('finds the part of the node that is named “%s”', (typed, id) => {
+  expect(match(typed).named).toContain(id)
+})
+
 it('puts the dark theme first for “dark mode”', () => {
   expect(match('dark mode').named).toEqual(['dark'])
 })

@@ -50,6 +50,15 @@ const own: readonly OwnCommand[] = [
     group: 'do',
     act: ({ go }) => go('/settings/network'),
   },
+  ...(['server', 'peer', 'mail', 'fediverse'] as const).map(
+    (row): OwnCommand => ({
+      id: `node-${row}`,
+      name: `overview.name.${row}`,
+      words: `overview.words.${row}`,
+      group: 'go',
+      act: ({ go }) => go('/settings/network'),
+    }),
+  ),
   { id: 'new-project', name: 'projects.new', group: 'do', act: ({ go }) => go('/projects/new') },
   { id: 'followers', name: 'social.people.followers', group: 'go', act: ({ go }) => go('/people?list=followers') },
   { id: 'following', name: 'social.people.following', group: 'go', act: ({ go }) => go('/people?list=following') },

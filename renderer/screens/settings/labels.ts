@@ -7,7 +7,7 @@ const prefixes: Partial<Record<SectionId, readonly string[]>> = {
   language: ['settings.language'],
   notifications: ['settings.notices', 'push.title'],
   presence: ['realtime.audience', 'realtime.status', 'realtime.calls.enabled'],
-  network: ['social.mode', 'mail.title', 'mail.relay', 'mail.turn-', 'address.title', 'tunnel.provider', 'friends.advanced'],
+  network: ['social.mode', 'mail.relay', 'mail.turn-', 'address.title', 'tunnel.provider', 'friends.advanced'],
   devices: ['devices.add', 'devices.network', 'nodes.add', 'nodes.title', 'delta.pair'],
   sessions: ['settings.sessions', 'settings.link', 'settings.leave'],
   offline: ['settings.offline'],

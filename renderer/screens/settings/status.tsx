@@ -12,9 +12,9 @@ import { ProblemList } from '../../components/problem-list.tsx'
 import { useAddedComputers } from '../../queries/devices.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useOtherNodes } from '../../queries/nodes.ts'
+import { useOverview } from '../../queries/overview.ts'
 import { useProblems } from '../../queries/problems.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
-import { useNetworkStatus } from '../network/connect.tsx'
 import { DamageRepair } from './data/damage.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
 import { UpdatesPart } from './desktop/updates.tsx'
@@ -72,11 +72,15 @@ function StatusFacts({ status }: { status: Status }) {
   const intl = useIntl()
   const keychain = useKeychainName(status.keychain)
   const { data: nodes } = useOtherNodes()
-  const { data: friends } = useNetworkStatus()
+  const { data: node } = useOverview()
   const { account, imports, integrity, reach, address, version, started } = status
   return (
     <Facts>
-      {friends && <Fact name={text('friends.reach')}>{text(`friends.reach.${friends.reach}`)}</Fact>}
+      {node && (
+        <Fact name={text('friends.reach')}>
+          <Link href="/settings/network">{text(`overview.headline.${node.headline}`, { name: node.home ?? '' })}</Link>
+        </Fact>
+      )}
       <Fact
         name={text('settings.status.reach')}
         more={

@@ -13,7 +13,7 @@ import { PlainForm } from '../../components/forms/form.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import { saveName } from '../../components/social/save-name.ts'
-import { useIsHostedUser } from '../../queries/hosting.ts'
+import { useIsHostedUser, useRole } from '../../queries/hosting.ts'
 import { useProfile } from '../../queries/social.ts'
 import { useWrite } from '../../queries/write.ts'
 import { acceptInvite, canAskAnyway } from '../network/accept-invite.ts'
@@ -35,6 +35,7 @@ export function IdentityStep({ next, finish }: Props) {
   const profile = useProfile().data?.profile
   const [, navigate] = useLocation()
   const isHosted = useIsHostedUser()
+  const isOwnServer = useRole().data?.role === 'operator'
   const status = useNetworkStatus().data
   const linked = new URLSearchParams(useSearch()).get('invite')
   const save = useWrite(async (call, { name }: { name: string; after(): void }) => await saveName(call, name), {
@@ -81,6 +82,7 @@ export function IdentityStep({ next, finish }: Props) {
 
   return (
     <PlainForm className={css.first} busy={isPending} onSubmit={submit}>
+      {!hasInvite && isOwnServer && <p className={css.server}>{text('welcome.server')}</p>}
       {!hasInvite && <Purposes />}
       <p className={hasInvite ? css.lead : undefined}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>

@@ -30,6 +30,8 @@ export interface SocialOptions {
   home?: string
   /** An existing data directory to open instead of a temporary one. It is not deleted. */
   store?: string
+  /** The built UI's folder, for a browser. */
+  page?: string
   startWriter?: NodeAdapters['startWriter']
   searchModel?: NodeAdapters['searchModel']
   /** Fills the data directory before the first start. */
@@ -51,6 +53,7 @@ export async function socialNode({
   after,
   home,
   store,
+  page,
   startWriter,
   searchModel,
   prepare,
@@ -82,6 +85,7 @@ export async function socialNode({
       keychain,
       logger,
       searchModel,
+      ...(page && { page }),
       ...(clock && { clock }),
       ...(after && { after }),
       ...(startWriter && { startWriter }),

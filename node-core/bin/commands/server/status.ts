@@ -1,11 +1,16 @@
-/** `vivim status`: shows node activity and storage use. */
+/** `vivim status`: shows how friends reach the node, its activity and its storage use. */
 
+import { readPlan } from '../../../account/backup/plan.ts'
 import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { describeReaders, listReaders } from '../../cli/readers.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { backgroundNames, describeFailures, readNodeState } from './node-state.ts'
+import { describeOverview, describeWaiting } from './overview.ts'
+
+const UNREADABLE = 'could not be read. Run “vivim doctor”.'
 
 export const statusCommand = command({
   name: 'status',
@@ -23,8 +28,18 @@ export const statusCommand = command({
     const storage = await node.call('storage.get', {}, signal)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
     const { items: problems } = await node.call('problems.list', {}, signal)
+    // These two read the account's records. If those are damaged, the rest of the status must still say so.
+    const overview = (await node.call('overview.get', {}, signal).catch(ignoreErrors())) ?? null
+    const queue = await node.call('delivery.status', {}, signal).catch(ignoreErrors())
+    const accounts = (await node.call('accounts.list', {}, signal)).items.length
+    const deliveries = queue
+      ? { pending: queue.pending, onItsWay: queue.onItsWay, overdue: queue.overdue, failed: queue.failed }
+      : null
+    const { last, manual } = await readPlan(dataDirectory)
+    const lastBackup = Math.max(last?.created ?? 0, manual ?? 0) || null
     if (terminal.json) {
-      terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies, problems })
+      const summary = { overview, accounts, deliveries, lastBackup }
+      terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies, problems, ...summary })
       return 0
     }
     const { account, imports, integrity } = status
@@ -36,7 +51,12 @@ export const statusCommand = command({
         ? `running for ${duration(status.uptime)}${state.background ? ` ${backgroundNames[state.background]}` : ''}, version ${status.version}`
         : `not running, version ${status.version}`,
     )
+    if (overview) for (const [name, text] of describeOverview(overview)) line(name, text)
+    else line('Friends', UNREADABLE)
+    line('Waiting', deliveries ? describeWaiting(deliveries) : UNREADABLE)
+    line('Backup', lastBackup === null ? 'none made on this computer' : `last made ${formatDateTime(lastBackup)}`)
     line('Data', dataDirectory)
+    line('Accounts', `${accounts} on this node`)
     line('Account', account.did)
     line('Library', `${pluralize(account.conversations, 'conversation')}, ${pluralize(account.messages, 'message')}`)
     line(

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { ContextWith } from '../../../base/feature.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { isPhoneFriend } from '../../../contract/social/phone-friend.ts'
 import type { Ahead, AnswerMailer } from '../answers/mailer.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Discovery } from '../discovery.ts'
@@ -12,6 +13,7 @@ import type { HomeRole } from '../home-role.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
+import type { Path, Paths } from '../paths.ts'
 import type { Bridge, Carrier, Contact, Purpose, Subject, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
@@ -32,6 +34,7 @@ interface SenderDeps {
   mailer: AnswerMailer
   witness: Pick<WitnessExchange, 'marksFor'>
   metrics: DeliveryMetrics
+  paths: Pick<Paths, 'sent'>
   transports: readonly Transport[]
   bridges: readonly Bridge[]
   carriers: readonly Carrier[]
@@ -52,6 +55,7 @@ interface Route {
   onLastingKey?: () => void
 }
 interface Sent {
+  path: Path
   /** A mailbox took the message, not its recipient. */
   mailed?: boolean | undefined
   periodKey?: Uint8Array | undefined
@@ -109,7 +113,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
         const reply = await counted(transport.name, transport.send(to, envelope, until, about))
         // The files go last, so that they cannot take the message's room in a mailbox that is nearly full.
         if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
-        return { reply, periodKey, mailed: transport.mailbox }
+        const path = transport.mailbox ? 'mail' : transport.isRelayed?.(to) ? 'relay' : 'direct'
+        return { path, reply, periodKey, mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
         if (isFinal(cause)) throw remoteError(cause.code, cause.detail)
@@ -130,7 +135,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     if (!bridge || replyKey) throw new VivimError('bad-request', 'That account is not on a VIVIM node.')
     await gate.checkHost(to)
     await counted('activitypub', bridge.deliver({ account, id, type, time, body: fromCbor(z.unknown(), body) }, to, signal))
-    return {}
+    return { path: isPhoneFriend(to) ? 'mail' : 'direct' }
   }
 
   /** False if no carrier takes the message. */
@@ -150,8 +155,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     await gate.filter({ account, peer: to, direction: 'out', type: payload.type, isWithdrawal: route.isWithdrawal })
     if (!isDid(to)) return viaBridge(account, to, payload, signal)
     if (await contacts.isLocal(account, to))
-      return { reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }
-    if (payload.receipt && (await viaCarrier(account, to, payload, route))) return { mailed: true }
+      return { path: 'direct', reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }
+    if (payload.receipt && (await viaCarrier(account, to, payload, route))) return { path: 'mail', mailed: true }
     const card = await contacts.get(account, to)
     try {
       if (!card) throw new VivimError('peer-unreachable', 'No address is known for that account.')
@@ -176,6 +181,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     const sent = await viaAnyRoute(account, to, payload, signal, route).finally(() => {
       confirming -= receipts
     })
+    // Only queued messages ask for a receipt. Presence and other requests do not.
+    if (payload.receipt) deps.paths.sent(account, to, sent.path)
     if (!sent.mailed) deps.reached(account, to)
     return sent
   }

@@ -5,6 +5,7 @@ import type { delivery } from '../../../contract/api/social/delivery.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { DORMANT, HELD, isDormant } from '../tables.ts'
+import type { ActorId } from '../wire/message.ts'
 import { outboxMessages } from './outbox-records.ts'
 import type { Queue } from './queue.ts'
 import type { QueueRow } from './rows.ts'
@@ -50,6 +51,24 @@ export async function queueStatus(
   status.onItsWay = (awaiting?.recipients ?? 0) - status.overdue
   // Messages have no rows until the home node has seen them.
   return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
+}
+
+/** Where each recipient's unconfirmed messages are. `here` wins. It looks at the 500 recipients with the latest messages. */
+export async function waitingRecipients(
+  { reader, accountOf }: ContextWith<'accountOf' | 'reader'>,
+  queue: Queue,
+  account: Did,
+): Promise<Map<ActorId, 'here' | 'mailbox'>> {
+  const { id } = accountOf(account)
+  const rows = await reader.all<QueueRow & { unsent: number }>(
+    `SELECT queued.*, waiting.unsent FROM (
+        SELECT recipient, min(message) AS message, count(*) - count(resend) AS unsent FROM delivery_queue
+          WHERE account = ? AND due IS NOT NULL GROUP BY recipient ORDER BY max(created) DESC LIMIT 500
+      ) AS waiting
+      JOIN delivery_queue AS queued ON queued.account = ? AND queued.message = waiting.message AND queued.recipient = waiting.recipient`,
+    [id, id],
+  )
+  return new Map(rows.map((row) => [queue.recipientOf(account, row), row.unsent > 0 ? 'here' : 'mailbox']))
 }
 
 /** The messages of all accounts that neither their recipient nor a mailbox has taken, or that were found to be lost. */

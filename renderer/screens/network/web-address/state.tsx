@@ -71,7 +71,7 @@ function Problem({ problem, choice }: { problem: NonNullable<TunnelStatus['probl
   )
 }
 
-export function PublicAddress({ url, withCode }: { url: string; withCode: boolean }) {
+function PublicAddress({ url, withCode }: { url: string; withCode: boolean }) {
   return (
     <>
       <div className={css.row}>
