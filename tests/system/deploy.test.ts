@@ -31,7 +31,7 @@ function expectValidSettings(environment: Record<string, string | undefined>): v
 
 interface ComposeService {
   image?: string
-  environment: Record<string, string>
+  environment?: Record<string, string>
   ports?: { published: string }[]
   volumes?: { type: string; source: string }[]
 }
@@ -57,7 +57,7 @@ describe('the Docker Compose deployment', () => {
       const services = Object.entries(await config(join(deploy, file), variables))
       const own = services.filter(([, { image }]) => image === 'vivim')
       expect(own).toHaveLength(nodes)
-      for (const [, { environment }] of own) expectValidSettings(environment)
+      for (const [, { environment = {} }] of own) expectValidSettings(environment)
       expect(services.filter(([, { ports }]) => ports).map(([name]) => name)).toEqual(published)
       const mounted = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === 'bind')
       expect(mounted.filter(({ source }) => !existsSync(source))).toEqual([])

@@ -183,6 +183,6 @@ it('relays to a public address, but to no loopback, link-local or private one', 
 it('refuses a TURN user who exceeds the quota, or lacks the secret', slow, async () => {
   const client = internet.publicHost()
   client.start(['turnutils_peer', '-L', client.address])
-  expect(await throughTurn(client, client.address, '-m', '20')).toContain('486')
+  expect(await throughTurn(client, client.address, '-m', '20')).toContain('error 486')
   expect(await throughTurn(client, client.address, '-W', 'another secret')).toContain('Cannot complete Allocation')
 })

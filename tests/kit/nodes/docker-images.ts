@@ -95,7 +95,7 @@ export async function programImage(
   const [program, tarball] = [programPath(name), join(folder, `${name}.tar`)]
   // The shell's libraries include the loader, which ldd leaves out for a program that needs nothing else.
   const libraries = (await run('ldd', [program, '/bin/sh'])).stdout.match(/\/\S+(?= \()/g) ?? []
-  const files = [program, ...libraries].map((path) => normalize(path))
+  const files = new Set([program, ...libraries].map((path) => normalize(path)))
   await run('tar', ['--dereference', '--hard-dereference', '-cf', tarball, ...files])
   const lines = [`ENTRYPOINT ["${program}"]`, ...changes].flatMap((change) => ['--change', change])
   if (await has(docker, image)) await docker('rmi', '--force', image)
