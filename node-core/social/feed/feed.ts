@@ -43,6 +43,7 @@ const SWEEP_INTERVAL_MS = HOUR
 /** How long a thread waits for its author's node. A later answer arrives as a refresh hint. */
 const PULL_WAIT_MS = 1000
 const MAX_PULLS = 50
+const THREAD_PAGE = 50
 
 export function createFeed(context: FeedDeps['context'], services: FeedServices): Feed & Feature<typeof feed> {
   const { people, sharing, delivery, timeline } = services
@@ -272,12 +273,14 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         const total = (await timeline.count(account, lists.person(query.person))) - closed.length
         return { ...withoutKnown(await views.list(account, query), known), total }
       },
-      'feed.thread': ifOpen(async ({ id, stored }, { account }) => {
+      'feed.thread': ifOpen(async ({ id, stored, cursor, limit }, { account }) => {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
-        if (!stored) await refreshThread(account, post)
+        if (!stored && !cursor) await refreshThread(account, post)
         const position = await posts.positionIn(account, post)
         const muted = await context.records(account).get(mutedThreads, post.id)
-        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id), muted, position }
+        const item = await itemOf(account, post.id)
+        if (!cursor && !limit) return { post: item, replies: await views.replies(account, post.id), muted, position }
+        return { post: item, ...(await views.replyPage(account, post.id, cursor, limit ?? THREAD_PAGE)), muted, position }
       }),
       'feed.reply': ifOpen(
         async ({ id, text, quote, unit, key, written }, { account }) =>

@@ -179,10 +179,9 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
       if (!isReply(reply)) throw new VivimError('not-found', 'There is no such reply.')
       return reply
     },
-    /** The pin of each post, in a fixed number of queries. */
-    async pinsOf(account: Did, posts: readonly string[]): Promise<(Response | undefined)[]> {
-      if (posts.length === 0) return []
-      const ids = posts.map(outcomeId)
+    /** Takes a fixed number of queries. */
+    async getMany(account: Did, ids: readonly string[]): Promise<(Response | undefined)[]> {
+      if (ids.length === 0) return []
       const [logged, cached] = await Promise.all([
         records(account).getMany(loggedResponses, ids),
         unlessEmpty(cache.isEmpty(account), () => cache.getMany(account, ids)),

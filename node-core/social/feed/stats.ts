@@ -1,12 +1,13 @@
 /** The read model of a post: its counts, and what the account did with it. Kept in memory until a write changes it. */
 import type { FeedItem } from '../../contract/api/social/feed.ts'
-import type { ConversationId, Did } from '../../contract/ids.ts'
+import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
 import type { FeedDeps } from './deps.ts'
 import type { ReplyBody } from './messages.ts'
 import { isNamedBy } from './outcome.ts'
-import { loggedResponses, postOfGroup, type ResponseCounts, type StoredReply, unlessEmpty } from './responses.ts'
+import { loggedResponses, outcomeId, postOfGroup, type ResponseCounts, type StoredReply, unlessEmpty } from './responses.ts'
 import { savedPosts } from './save.ts'
+import { cursorsOf } from './thread-pages.ts'
 
 type Excerpt = Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string }
 
@@ -17,6 +18,8 @@ export interface PostStats extends ResponseCounts {
   repliers: ReadonlyMap<string, number>
   /** The last few replies, newest first, because the writer of the latest may be muted. */
   latest: Excerpt[]
+  /** The order of the replies, so that a page of the thread decrypts only its own. */
+  cursors: readonly Cursor[]
   /** The signed reply that the post's pin names. `body` has what decides whether the post's present audience may see it. */
   outcome: (Excerpt & { body: Pick<ReplyBody, 'public' | 'parent'> }) | undefined
 }
@@ -31,7 +34,8 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
   const cache = createAccountCache<PostStats>({
     clock: context.clock,
     bytes: CACHE_BYTES,
-    sizeOf: ({ latest, outcome, repliers }) => 150 + 700 * (latest.length + (outcome ? 1 : 0)) + 100 * repliers.size,
+    sizeOf: ({ latest, outcome, repliers, cursors }) =>
+      150 + 70 * cursors.length + 700 * (latest.length + (outcome ? 1 : 0)) + 100 * repliers.size,
   })
   /** A deleted response does not name its post. */
   const outdate = (account: number, post: string | undefined): void =>
@@ -61,7 +65,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
       published,
     })
     const answered = ids.filter((_, n) => counts[n]?.replies)
-    const pins = new Map((await responses.pinsOf(account, answered)).map((pin) => [pin?.post.id, pin]))
+    const pins = new Map((await responses.getMany(account, answered.map(outcomeId))).map((pin) => [pin?.post.id, pin]))
     const outcomes = ids.map((id, n) => {
       const reply = threads[n]?.find((one) => one.proof && isNamedBy(pins.get(id), one))
       return reply && { ...excerptOf(reply), body: { public: reply.body.public, parent: reply.body.parent } }
@@ -69,6 +73,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
     return counts.map((counted, n) => ({
       ...counted,
       outcome: outcomes[n],
+      cursors: cursorsOf(threads[n] ?? []),
       saved: saved[n],
       repliers: new Map([...Map.groupBy(threads[n] ?? [], ({ author }) => author)].map(([who, own]) => [who, own.length])),
       latest: (threads[n] ?? []).slice(-LATEST_REPLIES).reverse().map(excerptOf),

@@ -13,9 +13,10 @@ import { asCard, createCardFields } from './cards.ts'
 import type { FeedDeps } from './deps.ts'
 import { canBeOutcome, isNamedBy } from './outcome.ts'
 import { passagesOf } from './passages.ts'
-import { isEditable, isShareable, outcomeId, type StoredReply } from './responses.ts'
+import { isEditable, isReply, isShareable, outcomeId, type StoredReply } from './responses.ts'
 import { belongsInLibrary, isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
 import { createStats, type PostStats } from './stats.ts'
+import { pageAfter } from './thread-pages.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
 /** A page ends early, with a cursor, after skipping this many hidden posts. */
@@ -136,7 +137,14 @@ export function createViews(deps: FeedDeps) {
         quoteExpires: _quoteExpires,
         ...post
       } = entry.post
-      const { saved, latest: _latest, outcome: _outcome, repliers: byWriter, ...counts } = stats[n] ?? missing()
+      const {
+        saved,
+        latest: _latest,
+        outcome: _outcome,
+        cursors: _cursors,
+        repliers: byWriter,
+        ...counts
+      } = stats[n] ?? missing()
       const hidden = [...byWriter].reduce((sum, [who, count]) => sum + (relationOf(who).hidden ? count : 0), 0)
       return {
         ...post,
@@ -242,9 +250,8 @@ export function createViews(deps: FeedDeps) {
     })
   }
 
-  async function replies(account: Did, post: string): Promise<Reply[]> {
+  async function shownReplies(account: Did, post: string, stored: readonly StoredReply[]): Promise<Reply[]> {
     const authorsOf = (some: readonly StoredReply[]): string[] => some.map(({ author }) => author)
-    const stored = await responses.replies(account, post)
     const relationOf = await people.relations(account, authorsOf(stored))
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
@@ -278,7 +285,19 @@ export function createViews(deps: FeedDeps) {
         entries.filter(({ post }) => !relationOf(post.author).hidden),
       )
     },
-    replies,
+    replies: async (account: Did, post: string): Promise<Reply[]> =>
+      await shownReplies(account, post, await responses.replies(account, post)),
+    /** The page is short if it would hold replies of hidden people. */
+    async replyPage(
+      account: Did,
+      post: string,
+      cursor: string | undefined,
+      limit: number,
+    ): Promise<{ replies: Reply[]; next: Cursor | null }> {
+      const [stats] = await statsOf(account, [post])
+      const { ids, next } = pageAfter(stats?.cursors ?? [], cursor, limit)
+      return { replies: await shownReplies(account, post, (await responses.getMany(account, ids)).filter(isReply)), next }
+    },
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
     reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({
       ...(await replyOf(account, reply, await people.person(account, reply.author))),

@@ -52,7 +52,7 @@ function Menu({ post }: { post: FeedItem }) {
   const [enabled, setEnabled] = useState(false)
   const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
-  const isMuted = useRead(feed['feed.thread'], { id, stored: true }, { enabled }).data?.muted
+  const isMuted = useRead(feed['feed.thread'], { id, stored: true, limit: 1 }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
   const nodeAddress = useStatus().data?.address
   const mayPin = useJoinedCircles()?.find((circle) => circle.id === post.circle?.id)?.role === 'owner'

@@ -202,10 +202,20 @@ export const feed = defineMethods({
     shows: ['delivery', ...inCards],
     summary: 'Returns a post and its replies, oldest first. Takes the id of the post or of one of its replies.',
     reads: 'library',
-    input: one.extend({ stored: z.boolean().optional().describe('True does not ask the author’s node for missing replies.') }),
+    input: one.extend({
+      stored: z.boolean().optional().describe('True does not ask the author’s node for missing replies.'),
+      limit: z
+        .int()
+        .min(1)
+        .max(200)
+        .optional()
+        .describe('Replies per page. Without `limit` and `cursor`, all replies are returned.'),
+      cursor: cursor.optional().describe('From `next`. The default page has 50 replies, and the author’s node is not asked.'),
+    }),
     output: z.object({
       post: feedItem,
       replies: z.array(reply),
+      next: cursor.nullish().describe('With `limit` or `cursor`: null on the last page.'),
       muted: z.boolean().optional(),
       position: z.object({ index: count, above }).optional().describe('From `feed.set-position`, moved along with later edits.'),
     }),
