@@ -1,8 +1,8 @@
 /** Draws a post's card. */
 import { AppWindow, EyeOff, File, FileCode2, FileText, Image, Sparkles, Workflow } from 'lucide-react'
-import { createElement as h, type ReactNode, useId } from 'react'
+import { Fragment, createElement as h, type ReactNode, useId } from 'react'
 import type { Card } from '../contract/social/card.ts'
-import type { PostResult, PostUnit } from '../contract/social/post.ts'
+import type { PartsSummary, PostResult, PostUnit } from '../contract/social/post.ts'
 import { dirOf, textDirection } from '../text/direction.ts'
 import { withChips } from './hidden-detail.ts'
 import { useKit, useText } from './kit.ts'
@@ -48,11 +48,22 @@ function ResultName({ result: { kind, title }, postTitle }: { result: PostResult
   )
 }
 
+function PartList({ parts: { count, headings } }: { parts: PartsSummary }): ReactNode {
+  const text = useText()
+  const items = headings.map((heading, key) => h('li', { key }, h('span', { dir: dirOf(heading) }, withChips(heading))))
+  return h(
+    Fragment,
+    null,
+    h('ol', { className: 'v-card-parts' }, items),
+    count > items.length && h('p', { className: 'v-card-more' }, text('content.card.more', { count: count - items.length })),
+  )
+}
+
 export function CardView({ card, link, hashtags, media, action, children }: CardProps): ReactNode {
   const text = useText()
   const id = useId()
   const { Guard } = useKit()
-  const { warning, limited, comment, question, highlight, diagram, assistant, length } = card
+  const { warning, limited, comment, question, highlight, parts, diagram, assistant, length } = card
   const linked = (label: ReactNode): ReactNode => (link ? link(label) : label)
   if (warning || limited)
     return h(
@@ -61,8 +72,10 @@ export function CardView({ card, link, hashtags, media, action, children }: Card
       h(EyeOff, { 'aria-hidden': true }),
       linked(warning ? text('content.warning', { warning }) : text('content.card.limited')),
     )
-  const title = card.title ?? (link && text('content.page.shared'))
-  const facts = [assistant, length && text('content.card.length', { count: length })].filter(Boolean).join(' · ')
+  const partCount = parts && text('content.card.parts', { count: parts.count })
+  const title = card.title ?? partCount ?? (link && text('content.page.shared'))
+  const size = parts ? card.title && partCount : length && text('content.card.length', { count: length })
+  const facts = [assistant, size].filter(Boolean).join(' · ')
   const shown = diagram ? h(CardDiagram, { unit: diagram }) : media
   // A result's text begins with its title, for readers that show only the text.
   const passage = highlight?.result?.title ? highlight.text.replace(/^.*\n*/, '') : highlight?.text
@@ -71,11 +84,12 @@ export function CardView({ card, link, hashtags, media, action, children }: Card
     { className: 'v-post-card' },
     comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags, mentions: true })),
     children,
-    (card.title || highlight || length) &&
+    (card.title || highlight || parts || length) &&
       h(
         'div',
         { className: 'v-card-box' },
         title && h(link ? 'h2' : 'p', { className: 'v-card-title', dir: dirOf(title) }, linked(withChips(title))),
+        parts && h(PartList, { parts }),
         question && h('p', { className: 'v-card-question', dir: dirOf(question) }, withChips(question)),
         highlight?.prompt && h('p', { className: 'v-card-question' }, text('content.speaker.user')),
         highlight?.result && h(ResultName, { result: highlight.result, postTitle: card.title }),

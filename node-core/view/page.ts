@@ -146,7 +146,7 @@ export function Article({
   const lead =
     highlight &&
     h(CardView, {
-      card: { ...card, title: undefined, comment: undefined },
+      card: { ...card, title: undefined, comment: undefined, parts: undefined },
       media: highlight.result && highlight.picture !== undefined && file(highlight.picture),
       action: highlight.unit < units.length && h('a', jumpTo(id), text('content.card.in-place')),
     })
@@ -154,7 +154,7 @@ export function Article({
     'article',
     { className: 'v-article' },
     (warning || !title) && h('h1', { className: 'visually-hidden' }, text('content.page.shared')),
-    h(Byline, { author, published, model: lead ? undefined : model }),
+    h(Byline, { author, published, model: lead || card.parts ? undefined : model }),
     h(Post, { content, file, hashtags, main: true, lead, reply, marked: highlight && { ...highlight, id } }),
   )
 }

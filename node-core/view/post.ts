@@ -5,6 +5,7 @@ import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 're
 import type { MessageId, UnitId } from '../contract/ids.ts'
 import { assistantName } from '../contract/library/assistant-name.ts'
 import { subjectOf } from '../contract/library/title.ts'
+import { headingLine, headingTextOf, isPartHeading } from '../contract/social/parts.ts'
 import { highlightLimits, type PostContent, type PostUnit } from '../contract/social/post.ts'
 import { afterTitle } from '../text/after-title.ts'
 import { shownTitle } from '../text/shown-title.ts'
@@ -64,7 +65,7 @@ function turnsOf(units: readonly PostUnit[], prefix: string, marked?: PostProps[
     }
     const newSpeaker =
       unit.first && (role === 'user' || (unit.model && last?.units[0].model && unit.model !== last.units[0].model))
-    if (last?.role === role && !newSpeaker) last.units.push(unit)
+    if (last?.role === role && !newSpeaker && !isPartHeading(last.units[0]) && !isPartHeading(unit)) last.units.push(unit)
     else turns.push({ role, units: [unit] })
   }
   return turns
@@ -75,6 +76,8 @@ export function Post({ content, file, main, hashtags, lead, reply, marked }: Pos
   const id = useId()
   const { title, comment, warning, model, attachments, quote, units, stepsNotShared } = content
   const turns = useMemo(() => turnsOf(units, id, marked), [units, id, marked])
+  // Each part names its own assistant.
+  const usualModel = units.some(isPartHeading) ? undefined : model
   const isRepeated = !lead && afterTitle(title, units.find(({ kind }) => kind !== 'attachment')?.text ?? '') !== undefined
   const heading =
     title &&
@@ -95,7 +98,7 @@ export function Post({ content, file, main, hashtags, lead, reply, marked }: Pos
       lead,
       units.length > 0 && reply,
       h(Overview, { turns, id, startsOpen: main === true }),
-      turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model, file, main })),
+      turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model: usualModel, file, main })),
       stepsNotShared ? h('p', { className: 'v-not-shared' }, text('content.not-shared', { count: stepsNotShared })) : null,
       loose.map((index) => h(Fragment, { key: index }, file(index))),
       units.length === 0 && reply,
@@ -124,20 +127,24 @@ export const jumpTo = (id: string) => ({
 function Overview({ turns, id, startsOpen }: { turns: readonly Turn[]; id: string; startsOpen: boolean }): ReactNode {
   const text = useText()
   const files = useMemo(() => changedIn(turns), [turns])
-  const prompts = turns.filter(({ role }) => role === 'user')
+  const parts = turns.filter(({ units }) => isPartHeading(units[0]))
+  const prompts = parts.length > 0 ? parts : turns.filter(({ role }) => role === 'user')
+  const hasOutline = parts.length > 1 || prompts.length >= OUTLINE_PROMPTS
   const entry = ({ units }: Turn): ReactNode => {
     const prompt = units
       .slice(0, 5)
       .map((unit) => unit.text.slice(0, 1000))
       .join('\n')
-    const label = plainLine(subjectOf(prompt) ?? prompt, highlightLimits.question) || text('content.file')
+    const label = isPartHeading(units[0])
+      ? headingTextOf(units[0]) || headingLine(units[0])
+      : plainLine(subjectOf(prompt) ?? prompt, highlightLimits.question) || text('content.file')
     return h('li', { key: units[0].id }, h('a', { ...jumpTo(units[0].id), dir: 'auto' }, withChips(label)))
   }
-  if (prompts.length < OUTLINE_PROMPTS && files.length === 0) return null
+  if (!hasOutline && files.length === 0) return null
   return h(
     'div',
     { className: 'v-overview' },
-    prompts.length >= OUTLINE_PROMPTS &&
+    hasOutline &&
       h(Fold, {
         id: `${id} outline`,
         icon: List,
@@ -217,6 +224,17 @@ export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pic
   })
 }
 
+/** A part's number and heading. The heading is shown as text, whatever its unit holds. */
+export const PartHeading = ({
+  unit,
+  id,
+  as = 'h2',
+}: {
+  unit: Pick<PostUnit, 'text'>
+  id?: string
+  as?: 'h2' | 'h3'
+}): ReactNode => h(as, { id, className: 'v-part', dir: 'auto' }, withChips(headingLine(unit)))
+
 function TurnView({
   turn: { role, units },
   model,
@@ -224,6 +242,7 @@ function TurnView({
   main,
 }: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
   const text = useText()
+  if (isPartHeading(units[0])) return h(PartHeading, { unit: units[0], id: units[0].id, as: main ? 'h2' : 'h3' })
   const isSummary = isSummaryUnit(units[0])
   const writer = role === 'assistant' && !isSummary ? (units[0].model ?? model) : undefined
   const speaker = writer ? assistantName(writer) : text(isSummary ? 'content.summary' : `content.speaker.${role}`)

@@ -105,3 +105,21 @@ it('“vivim share” redacts private words and a secret named with --accept, an
     expect(result).toEqual(flags.length > 0 ? [{}, 'revoked'] : [{ liveShares: [share] }, 'active'])
   }
 })
+
+it('“vivim share --heading” numbers its ids as parts, whose headings an edit replaces', async () => {
+  await using machine = await warmMachine()
+  await using _node = await machine.serve([])
+  const { call } = socketClient(socketOf(machine), undefined)
+  await call('profile.set', { handle: 'ada' })
+  const ids: string[] = []
+  for (const title of ['Rye bread', 'Wheat bread']) ids.push((await call('library.capture', { title, text: 'Knead it well' })).id)
+  const suggested = await machine.done(['share', ...ids, '--suggest-headings', '--preview'])
+  expect(suggested.stdout).toMatch(/^# 1\. Rye bread$.*^# 2\. Wheat bread$/ms)
+  expect((await machine.vivim(['share', ...ids, '--heading', 'Rye', '--preview'])).stderr).toContain('has 2 parts')
+
+  const headings = (...texts: string[]) => texts.flatMap((text) => ['--heading', text])
+  const { id: share } = (await machine.done(['share', ...ids, ...headings('Rye', 'Wheat'), '--link', '--yes', '--json'])).json()
+  await machine.done(['share', 'edit', share, ...headings('Dark', ''), '--yes'])
+  const texts = (await call('shares.get', { share })).content?.units.map(({ text }) => text.trim())
+  expect(texts).toEqual(['## 1. Dark', 'Knead it well', '## 2.', 'Knead it well'])
+})

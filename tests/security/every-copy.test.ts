@@ -116,6 +116,7 @@ const uses: Record<string, Use | null> = {
   'chats.send': ({ conversation }) => ({ chat, share: { items: [conversation] } }),
   'shares.preview': items,
   'shares.prepare': whole,
+  'shares.describe-parts': items,
   'shares.file': items,
   'shares.create': withChoices,
   'shares.of-conversations': several,

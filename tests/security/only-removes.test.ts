@@ -189,24 +189,34 @@ const steps: Record<string, Step> = {
 
 /** The words of each unit, and under `''` those of the whole post with its card. */
 function wordsByPlace(shown: SharePreview): Map<string, string[]> {
-  const places = new Map([['', wordsIn(`${textOf(shown)} ${shown.highlight?.text ?? ''}`)]])
+  const places = new Map([
+    ['', wordsIn(`${textOf(shown)} ${shown.highlight?.text ?? ''} ${shown.highlight?.parts?.headings ?? ''}`)],
+  ])
   for (const [at, { text, code }] of shown.content.units.entries())
-    places.set(shown.unitIds?.[at] ?? '', wordsIn(`${text} ${code ?? ''}`))
+    if (shown.unitIds?.[at]) places.set(shown.unitIds[at], wordsIn(`${text} ${code ?? ''}`))
   return places
 }
 
 it('reveals no word by any order of Leave out, Trim, Hide and selection', async () => {
   const somePairs = fc.shuffledSubarray(pairs, { minLength: 3, maxLength: 4 })
   const chats = []
+  /** Each turn is a part, under the suggested heading. */
+  const headings = new Map()
   for (const [at, some] of fc.sample(somePairs, { seed: testSeed, numRuns: sized(6, 30) }).entries()) {
     const turns = [...some.map(([first]) => first), ...some.map(([, second]) => second)].flat()
     // Without a title of its own, a chat is named after a prompt.
-    chats.push((await importTurns(ada, turns as string[], { title: at % 2 ? 'New chat' : 'Advice for Marguerite' })).id)
+    const { id, messages } = await importTurns(ada, turns as string[], { title: at % 2 ? 'New chat' : 'Advice for Marguerite' })
+    chats.push(id)
+    const { items } = await ada.call('shares.describe-parts', { items: messages.filter((_, index) => index % 2 === 1) })
+    headings.set(
+      id,
+      items.map(({ item, heading, from }) => ({ items: [from, item], text: heading, from })),
+    )
   }
   const choices = fc.array(fc.tuple(fc.constantFrom(...Object.keys(steps)), fc.nat(50)), { minLength: 3, maxLength: 8 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...chats), choices, async (chat, chosen) => {
-      let source: ShareSource = { items: [chat] }
+    fc.asyncProperty(fc.constantFrom(...chats), choices, fc.boolean(), async (chat, chosen, hasHeadings) => {
+      let source: ShareSource = { items: [chat], headings: hasHeadings ? headings.get(chat) : undefined }
       let shown = await preview(source)
       for (const [name, number] of chosen) {
         const next = { ...source, ...steps[name]?.(source, shown, (items) => items[number % items.length]) }
@@ -218,6 +228,9 @@ it('reveals no word by any order of Leave out, Trim, Hide and selection', async 
           const revealed = words.filter((word) => !before.get(place)?.some((earlier) => earlier.includes(word)))
           expect(revealed, `after “${name}”`).toEqual([])
         }
+        const leftOut = source.headings?.filter(({ from = '' }) => next.omit?.includes(from as never)) ?? []
+        for (const { text } of leftOut.filter((one) => one.text.length > 20))
+          expect(after.content.units.map((unit) => unit.text).join()).not.toContain(text)
         ;[source, shown] = [next, after]
       }
       const { name } = await ada.call('shares.file', source)

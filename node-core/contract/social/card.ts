@@ -3,7 +3,7 @@ import { afterTitle } from '../../text/after-title.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
 import { assistantName } from '../library/assistant-name.ts'
 import { chosenRange, highlightAt, highlightIn, withoutGreeting } from './highlight.ts'
-import type { Highlight, PostUnit, StoredPost } from './post.ts'
+import type { Highlight, PartsSummary, PostUnit, StoredPost } from './post.ts'
 import { countMessages } from './turns.ts'
 
 const TITLE_CHARACTERS = 200
@@ -21,7 +21,9 @@ export interface Card {
   title?: string | undefined
   /** The prompt that the highlight answers, unless the title says the same. */
   question?: string | undefined
+  /** A post with parts has a highlight only if its author chose one. */
   highlight?: Highlight | undefined
+  parts?: PartsSummary | undefined
   /** Indexes into the post's attachments. */
   pictures?: number[] | undefined
   /** The highlight's diagram, if the content holds all of it. */
@@ -44,6 +46,10 @@ export function highlightOf(post: CardSource): Highlight | undefined {
   return (truncated && validCopy(post)) || highlightIn(content, chosenRange(highlight), truncated)
 }
 
+/** No single passage stands for a post with parts, unless its author chose one. */
+export const shownHighlight = (highlight: Highlight | undefined): Highlight | undefined =>
+  highlight?.parts && !highlight.chosen ? undefined : highlight
+
 /** A conversation's card has only the picture that its highlight names, so that no upload gets there by default. */
 function picturesOf({ content, extent }: CardSource, highlight: Highlight | undefined): number[] {
   const images = content.attachments.flatMap(({ kind }, index) => (kind === 'image' ? index : []))
@@ -55,9 +61,11 @@ export function cardOf(post: CardSource): Card {
   const { content, limited, truncated, extent } = post
   const { warning, comment, model, units } = content
   if (limited || warning) return { warning, limited }
-  const highlight = highlightOf(post)
+  const found = highlightOf(post)
+  const parts = found?.parts
+  const highlight = shownHighlight(found)
   const title = plainLine(content.title ?? '', TITLE_CHARACTERS) || undefined
-  const question = highlight?.question && title?.includes(highlight.question) ? undefined : highlight?.question
+  const question = parts || (highlight?.question && title?.includes(highlight.question)) ? undefined : highlight?.question
   const rest = title && question && afterTitle(withoutGreeting(title), question)
   // A title that is only the start of the question gives way to it.
   const isCutQuestion = rest?.startsWith('…')
@@ -68,9 +76,16 @@ export function cardOf(post: CardSource): Card {
     title: isCutQuestion ? question : title,
     question: isCutQuestion ? undefined : (rest ?? question) || undefined,
     highlight,
-    pictures: picturesOf(post, highlight),
+    parts,
+    pictures: parts && !highlight ? [] : picturesOf(post, highlight),
     diagram: isDiagram ? units[highlight.unit] : undefined,
-    assistant: model && assistantName(model),
+    assistant: parts?.assistants.join(', ') || (model && assistantName(model)),
     length: (truncated ? extent?.messages : countMessages(units)) || undefined,
   }
 }
+
+/** A card's parts as numbered lines of plain text. An ellipsis stands for those that it does not list. */
+export const partLines = ({ count, headings }: PartsSummary): string[] => [
+  ...headings.map((heading, index) => `${index + 1}. ${heading}`.trimEnd()),
+  ...(count > headings.length ? ['…'] : []),
+]

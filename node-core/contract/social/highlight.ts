@@ -8,6 +8,7 @@ import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
 import { withoutMarkers } from '../library/inline-markers.ts'
 import { isSlight, subjectOf } from '../library/title.ts'
 import { aboutCode, aboutFault, cardText, defaultRange, passageOf, remarkOf } from './default-highlight.ts'
+import { summarizeParts } from './parts.ts'
 import { type Highlight, type HighlightRange, highlightLimits, type PostContent, type PostUnit } from './post.ts'
 import { escapeMarkdown } from './post-messages.ts'
 import { lastResult, openingOf, paragraphIn, resultAt } from './results.ts'
@@ -202,7 +203,9 @@ export function highlightIn(content: PostContent, chosen?: HighlightRange, isExc
   const highlight = found ? { ...found, chosen: true } : defaultHighlight(content)
   // A picture in no unit is one that the author added to the post. An excerpt lacks the units that would tell.
   const added = attachments.findIndex(({ kind }, index) => kind === 'image' && !units.some((unit) => unit.attachment === index))
-  return highlight && added >= 0 && !isExcerpt ? { picture: added, ...highlight } : highlight
+  if (!highlight || isExcerpt) return highlight
+  const parts = summarizeParts(units)
+  return { ...(added >= 0 && { picture: added }), ...highlight, ...(parts && { parts }) }
 }
 
 /** The range of a highlight that its author chose. A default is not stored in a package, because it follows from the content. */

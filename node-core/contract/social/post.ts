@@ -85,7 +85,10 @@ export type PostExtent = z.output<typeof postExtent>
 /** From `start` in the unit `unit` to `end` in `lastUnit`. Positions count UTF-16 code units of a unit's `quotableText`. */
 export const highlightRange = z.object({ unit: count, start: count, lastUnit: count, end: count })
 export type HighlightRange = z.output<typeof highlightRange>
-export const highlightLimits = { text: 1000, question: 160 } as const
+export const highlightLimits = { text: 1000, question: 160, heading: 200, parts: 8 } as const
+const partLabels = z.array(z.string().max(highlightLimits.heading)).max(highlightLimits.parts)
+const partsSummary = z.object({ count, headings: partLabels.describe('The first ones, as plain text.'), assistants: partLabels })
+export type PartsSummary = z.output<typeof partsSummary>
 export const postResult = z.object({
   kind: z.enum(['document', 'picture', 'diagram', 'page', 'code', 'file']).catch('file'),
   title: z.string().max(200).optional(),
@@ -100,6 +103,9 @@ export const highlight = highlightRange
     picture: count.optional().describe('The card’s picture: an index into `attachments`.'),
     more: count.optional().describe('How many items of the passage’s list, or rows of its table, follow it.'),
     chosen: z.boolean().optional().describe('True if the author chose it.'),
+    parts: partsSummary
+      .optional()
+      .describe('For a post with parts. Its card lists them, and has the passage only if it is `chosen`.'),
   })
   .meta({
     id: 'Highlight',

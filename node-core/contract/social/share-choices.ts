@@ -1,8 +1,8 @@
-/** Which units of a conversation a share leaves out unless they are asked for. */
+/** Which units of a conversation a share leaves out unless they are asked for, and which headings go with them. */
 
 import type { z } from 'zod'
 import type { unit } from '../api/library/conversations.ts'
-import type { ShareSource } from '../api/social/shares.ts'
+import type { PartHeading, ShareSource } from '../api/social/shares.ts'
 import { categoryOf, impliedAuthor } from '../library/authors.ts'
 
 type Unit = z.output<typeof unit>
@@ -30,3 +30,7 @@ export function isIncluded(
   if (toolOutput === false && choices.includes('tools') && one.kind !== 'tool-call') return false
   return choices.every((choice) => include.includes(choice))
 }
+
+/** The text that is sent for a heading: none, once any of the prompt that it repeats is left out. */
+export const sentHeading = ({ text, from }: Pick<PartHeading, 'text' | 'from'>, omit: readonly string[] = []): string =>
+  from && omit.some((id) => id.startsWith(from)) ? '' : text

@@ -1,12 +1,15 @@
 /** Counts messages and turns. A turn is a prompt with everything up to the next prompt. */
 import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
+import { isPartHeading } from './parts.ts'
 import type { PostExtent, PostUnit } from './post.ts'
 
 export const isPrompt = ({ first, role, step }: PostUnit): boolean => first === true && role === 'user' && !step
 
-/** Units before the first prompt, such as the rest of an answer, count as one turn. A summary is none. */
+/** Units before the first prompt, such as the rest of an answer, count as one turn. A summary is none, and a heading begins its part's first turn. */
 export const countTurns = (units: readonly PostUnit[]): number =>
-  units.filter((unit) => !isSummaryUnit(unit)).filter((unit, at) => at === 0 || isPrompt(unit)).length
+  units
+    .filter((unit) => !isSummaryUnit(unit))
+    .filter((unit, at, all) => at === 0 || (isPrompt(unit) && !isPartHeading(all[at - 1] ?? unit))).length
 
 const unsaidKinds: readonly PostUnit['kind'][] = ['reasoning', 'tool-call', 'tool-result', 'unknown']
 /** Whether the person or the assistant said this to the other. */
@@ -28,7 +31,7 @@ export const countMessages = (units: readonly PostUnit[]): number =>
   saidMessages(units).filter(
     (indexes, at, all) =>
       indexes.some((index) => units[index]?.kind !== 'artifact') || units[all[at + 1]?.[0] ?? -1]?.role !== 'assistant',
-  ).length
+  ).length - units.filter(isPartHeading).length
 
 export const extentOf = (units: readonly PostUnit[]): PostExtent => ({
   units: units.length,

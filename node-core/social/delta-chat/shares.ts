@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
-import type { Card } from '../../contract/social/card.ts'
+import { type Card, partLines } from '../../contract/social/card.ts'
 import type { PostContent } from '../../contract/social/post.ts'
 import { stripMarkdown } from '../../text/strip-markdown.ts'
 import type { PhoneShare } from '../sharing/index.ts'
@@ -22,7 +22,10 @@ const PASSAGE_LINES = 8
 
 export const titleOf = ({ warning, title, comment }: PostContent): string => warning || title || comment || ''
 
-function shareText({ warning, comment = '', title, question, highlight, assistant, length }: Card, language: Language): string {
+function shareText(
+  { warning, comment = '', title, question, highlight, parts, assistant, length }: Card,
+  language: Language,
+): string {
   const passage = stripMarkdown({ text: highlight?.text ?? '', marks: [] })
     .text.trim()
     .split(/\s*\n/)
@@ -30,7 +33,14 @@ function shareText({ warning, comment = '', title, question, highlight, assistan
   const facts = [assistant, length && texts[language].length(length)].filter(Boolean).join(' · ')
   const lines = warning
     ? [`⚠️ ${shorten(warning, lengths.warning)}`]
-    : [shorten(comment, lengths.comment), title, question && `“${question}”`, shown.join('\n'), facts]
+    : [
+        shorten(comment, lengths.comment),
+        title,
+        parts && partLines(parts).join('\n'),
+        question && `“${question}”`,
+        shown.join('\n'),
+        facts,
+      ]
   return [...lines, texts[language].shareHint].filter(Boolean).join('\n\n')
 }
 

@@ -1,6 +1,7 @@
 /** Finds the content that two versions of a share have in common. Pure. */
 import { hash } from 'node:crypto'
 import { diffArrays } from 'diff'
+import { headingTextOf, isPartHeading } from '../../contract/social/parts.ts'
 import type { PostContent, PostUnit } from '../../contract/social/post.ts'
 import { STAND_IN } from './updates/compare.ts'
 
@@ -18,9 +19,11 @@ const plain = (text = ''): string => text.split(STAND_IN).join('\0')
 export function commonContents(own: Contents, other: Contents): Contents {
   const [ownFiles, otherFiles] = [fileIds(own), fileIds(other)]
   const keysOf = ({ content }: Contents, files: readonly string[]): string[] =>
-    content.units.map(({ role, kind, text, code, attachment = -1 }) =>
-      [role, kind, plain(text), plain(code), files[attachment]].join('\n'),
-    )
+    content.units.map((unit) => {
+      const { role, kind, text, code, attachment = -1 } = unit
+      // A heading's number depends on the parts before it.
+      return [role, kind, plain(isPartHeading(unit) ? headingTextOf(unit) : text), plain(code), files[attachment]].join('\n')
+    })
   const shared: PostUnit[] = []
   let at = 0
   /** The first unit of the current message. If it is left out, the next unit that is kept begins the message. */

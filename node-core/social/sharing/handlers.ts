@@ -16,6 +16,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
+import { describeParts } from './content/describe-parts.ts'
 import { clip } from './content/excerpt.ts'
 import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
@@ -162,6 +163,7 @@ export function shareHandlers(
         notUnderstood,
       }
     },
+    'shares.describe-parts': async ({ items }, call) => ({ items: await describeParts(deps.library, call, items), next: null }),
     async 'shares.prepare'({ conversation }, call) {
       await warmUp(deps, call, conversation)
       return {}

@@ -18,7 +18,7 @@ import { quotedText } from './content/excerpt.ts'
 import { chooseHighlight } from './content/highlight.ts'
 import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts'
 import { ownTitle } from './content/own-words.ts'
-import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
+import { type AccountCall, conversationOf, selectUnits, type Unit } from './content/select.ts'
 import { revealedBetween, withRevealed } from './content/still-hidden.ts'
 import { summaryUnits } from './content/summary.ts'
 import { restOf } from './content/surroundings.ts'
@@ -135,6 +135,8 @@ export async function prepare(
   const shown = isAsShown ? await asShown(deps.library, call, kept, all) : undefined
   const unsplit = await unsplitTexts(deps.library, call, kept)
   const sent = kept.filter(({ file }) => !file || source.attachments !== false)
+  // The first conversation's title would misname the parts of the others.
+  const isCollection = Boolean(source.headings?.length) && new Set(source.items?.map(conversationOf)).size > 1
   const composed = await compose(
     {
       units: shown?.units ?? kept,
@@ -142,7 +144,7 @@ export async function prepare(
       unsplit,
       rest: await restOf(deps, call, source, { ...selected, sent, unsplit }, checks.known),
       summary: source.summary ? await summaryUnits(deps.library, call, source, shared, checks.words) : [],
-      title: title && ownTitle(title, [...units, ...selected.removed], shared),
+      title: isCollection ? undefined : title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
       stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
       ...checks,

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { headingMarkdown, headingUnit } from '../../contract/social/parts.ts'
 import { commonContents } from './common-contents.ts'
 import { unitedSource } from './restrictions.ts'
 
@@ -23,6 +24,30 @@ it('unites what two versions hide, and keeps only what both kept', () => {
     }),
     options,
   )
+})
+
+it('keeps a heading’s text only if both versions have it', () => {
+  const texts = fc.subarray(['a', 'b', 'c'])
+  const headed = (some: string[]) => ({ headings: some.map((text) => ({ items: [text], text })) })
+  fc.assert(
+    fc.property(texts, texts, (own, other) => {
+      const { headings } = unitedSource(headed(own) as never, { source: headed(other), texts: [], selects: true } as never)
+      expect(headings).toEqual(own.map((text) => ({ items: [text], text: other.includes(text) ? text : '' })))
+    }),
+    options,
+  )
+})
+
+it('keeps a heading that the other version has under another number', () => {
+  const contentsOf = (...texts: string[]) => {
+    const units = texts.flatMap((text, at) => [
+      headingUnit(headingMarkdown(at + 1, text)),
+      { role: 'assistant', kind: 'prose', text: `On ${text}` },
+    ])
+    return { content: { units, attachments: [] }, files: [] } as never
+  }
+  const { units } = commonContents(contentsOf('bees', 'plums'), contentsOf('plums')).content
+  expect(units.map(({ text }) => text.trim())).toEqual(['## 2. plums', 'On plums'])
 })
 
 it('keeps the people whom either version asks for consent', () => {

@@ -29,9 +29,14 @@ const commonItems: Merge<ShareSource['items']> = (own, other) => {
   return same?.length ? same : own?.some((item) => item.includes('-')) ? own : other
 }
 
+/** A heading that the other version lacks may have been changed or cleared there because it said too much. */
+const commonHeadings: Merge<ShareSource['headings']> = (own, other) =>
+  own?.map((heading) => (other?.some(({ text }) => text === heading.text) ? heading : { ...heading, text: '' }))
+
 /** A new key of `ShareSource` does not compile until it has a rule here. */
 const rules: { readonly [Name in Key]-?: Rule<ShareSource[Name]> } = {
   items: { selection: commonItems },
+  headings: { selection: commonHeadings },
   omit: { selection: united },
   // Two branches have no common leaf. `commonContents` keeps only the units that both have.
   leaf: { selection: (own) => own },

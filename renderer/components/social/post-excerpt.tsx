@@ -18,7 +18,7 @@ export function PostExcerpt({ post, hashtags }: { post: FeedItem; hashtags?: str
   const path = `/post/${id}`
   if (card.warning || card.limited) return <LinkedCard card={card} to={path} />
   const { attachments, quote } = content
-  const hasConversation = Boolean(card.title || card.highlight || card.length)
+  const hasConversation = Boolean(card.title || card.highlight || card.parts || card.length)
   const files = { version: [id, updated], load }
   const pictures = hasConversation ? [] : (card.pictures ?? [])
   const others = hasConversation ? 0 : attachments.length - pictures.length

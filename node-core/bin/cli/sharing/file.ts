@@ -9,6 +9,7 @@ import type { Context } from '../context.ts'
 import { refuseExisting } from '../new-file.ts'
 import { printResult } from '../social.ts'
 import type { confirmContent } from './confirm.ts'
+import { headingsOf } from './headings.ts'
 import { namesAudience, type ShareValues } from './options.ts'
 
 /** Rejects options that would silently have no effect. */
@@ -84,7 +85,10 @@ export async function saveAsFile(
     context,
     async (node, signal) => {
       const options = { passphrase, withName: values['with-name'], withInvite: values['with-invite'] }
-      return await save((await node.call('shares.file', { ...source, ...options, ...(await confirm(node)) }, signal)).html)
+      const headings = await headingsOf(node, values, source, signal)
+      return await save(
+        (await node.call('shares.file', { ...source, headings, ...options, ...(await confirm(node)) }, signal)).html,
+      )
     },
     savedLines,
   )

@@ -1,6 +1,12 @@
 /** The content and policy options of `vivim share`. */
 
-import { MAX_HIGHLIGHT_INPUT, type PolicyInput, type ShareSource, shareSource } from '../../../contract/api/social/shares.ts'
+import {
+  MAX_HEADING_LENGTH,
+  MAX_HIGHLIGHT_INPUT,
+  type PolicyInput,
+  type ShareSource,
+  shareSource,
+} from '../../../contract/api/social/shares.ts'
 import { actions, consentRule } from '../../../contract/social/policy.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Values } from '../options.ts'
@@ -62,6 +68,14 @@ export const shareOptions = {
     summary: 'shares these versions of a document instead of its last',
   },
   'summary': { type: 'boolean', summary: 'begins a session with its files, commits and fixes' },
+  'heading': {
+    type: 'string',
+    multiple: true,
+    value: 'TEXT',
+    takes: textUpTo(MAX_HEADING_LENGTH),
+    summary: 'makes each ID a numbered part; give one for each, or "" for only the number',
+  },
+  'suggest-headings': { type: 'boolean', summary: 'heads each ID with its question or its conversation’s title' },
   'title': { type: 'string', value: 'TEXT', takes: textUpTo(1000), summary: 'replaces the title' },
   'warning': { type: 'string', value: 'TEXT', takes: textUpTo(500), summary: 'adds a content warning' },
   'quote': { type: 'string', value: 'POST', takes: textUpTo(26), summary: 'quotes a post' },

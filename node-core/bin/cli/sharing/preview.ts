@@ -5,6 +5,7 @@ import type { FileCheck, Redaction, SharedVersion, SharePreview } from '../../..
 import { describeDoubt } from '../../../contract/library/document-doubt.ts'
 import { wordsOf } from '../../../contract/library/import-reasons.ts'
 import { doubtsIn } from '../../../contract/library/not-understood.ts'
+import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { escapeControls, oneLine, pluralize, truncate } from '../format.ts'
 
@@ -14,6 +15,7 @@ function unitLines(
   { role, kind, text, name, title, language, first, model, attachment }: PostUnit,
   preview: SharePreview,
 ): string[] {
+  if (isPartHeading({ kind, name })) return ['', escapeControls(text.trimEnd().slice(1))]
   const speaker = first ? ['', `## ${role}${model ? ` (${oneLine(model)})` : ''}`] : []
   const file = preview.content.attachments[attachment ?? -1]
   const attached = preview.files.find((one) => file && one.attachment === attachment)?.text

@@ -13,6 +13,7 @@ import { formatDateTime, oneLine, pluralize, truncate } from '../../cli/format.t
 import { importLastSession } from '../../cli/imports/last-session.ts'
 import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
+import { headingsOf } from '../../cli/sharing/headings.ts'
 import { checkInviteOptions, inviteLines, shareWithInvite } from '../../cli/sharing/invite.ts'
 import { checkLinkOptions, hostedLines, sayNotUploaded, uploadShare, warnOfNewLink } from '../../cli/sharing/link.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
@@ -86,7 +87,11 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
       name,
       add(old?.source[name], source[name]),
     ])
-    return { content: { ...source, ...Object.fromEntries(lists) }, except: add(old?.policy.except, ifAny(values.except)) }
+    const headings = await headingsOf(node, values, old?.source ?? source, signal)
+    return {
+      content: { ...source, headings, ...Object.fromEntries(lists) },
+      except: add(old?.policy.except, ifAny(values.except)),
+    }
   }
   const preview = async (node: NodeClient, more: ShareSource = {}): Promise<SharePreview> =>
     node.call('shares.preview', { ...(await withEarlier(node)).content, ...more, share }, signal)
@@ -219,6 +224,7 @@ export const shareCommands: readonly Command[] = [
       ['share --last --to bo@example.org', 'the session that you just had here'],
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
       ['share ID --friends --highlight "Rest it overnight"', 'chooses the passage on the card'],
+      ['share ID1 ID2 --circle Study --heading Osmosis --heading Diffusion', 'one post with two numbered parts'],
       ['share --last --circle Team --follow', 'and keeps up with it'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
       ['share ID --link --link-host https://bin.example.org', 'a link that opens while this computer is off'],
@@ -232,6 +238,8 @@ export const shareCommands: readonly Command[] = [
         values.invite ||
         values.highlight ||
         values.summary ||
+        values.heading.length > 0 ||
+        values['suggest-headings'] ||
         (values.file ?? values['link-host']) !== undefined
           ? undefined
           : onlyConversation({ items })

@@ -88,7 +88,7 @@ export const sharePreview = z
     unitIds: z
       .array(unitId.nullable())
       .optional()
-      .describe('For each of `content.units`, its id in the library. Null in a summary.'),
+      .describe('For each of `content.units`, its id in the library. Null in a summary and for a part’s heading.'),
     messageIds: z.array(messageId).optional().describe('The messages of `items` in order, shared or not. For `omit`.'),
     digest,
     redactions: z.array(redaction),

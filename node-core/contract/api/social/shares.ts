@@ -16,6 +16,7 @@ import {
   nothing,
   pageOf,
   retryKey,
+  source,
   targetId,
   time,
   unitId,
@@ -44,8 +45,35 @@ const rememberedName = z.object({
 })
 export type RememberedName = z.output<typeof rememberedName>
 
+/** The most parts with a heading in one share. */
+export const MAX_PARTS = 100
+export const MAX_HEADING_LENGTH = 200
+const partHeading = z.strictObject({
+  items: z.array(targetId).min(1).max(MAX_ITEMS).describe('The part: those of the share’s `items` that the heading stands over.'),
+  text: z.string().max(MAX_HEADING_LENGTH).describe('Plain text. Empty: the part has only its number.'),
+  from: messageId.optional().describe('The prompt that `text` repeats. If `omit` names any of it, only the number is sent.'),
+})
+export type PartHeading = z.output<typeof partHeading>
+const partDescription = z.object({
+  item: targetId,
+  conversation: conversationId,
+  title: z.string().nullable().describe('The conversation’s.'),
+  source,
+  assistant: z.string().optional(),
+  text: z.string().describe('Its start, as Markdown.'),
+  heading: z.string().describe('A suggestion: its question or the conversation’s title. Empty if neither fits.'),
+  from: partHeading.shape.from,
+  private: z.boolean().optional().describe('True if its conversation is private, so that it cannot be shared.'),
+})
+export type PartDescription = z.output<typeof partDescription>
+
 export const shareSource = z.object({
   items: z.array(targetId).max(MAX_ITEMS).optional().describe('The conversations, messages or units to share.'),
+  headings: z
+    .array(partHeading)
+    .max(MAX_PARTS)
+    .optional()
+    .describe('Divides `items` into numbered parts. A part of which nothing is shared has no heading.'),
   omit: z
     .array(z.union([messageId, unitId]))
     .max(MAX_ITEMS)
@@ -72,7 +100,11 @@ export const shareSource = z.object({
     .max(MAX_PICTURES)
     .optional()
     .describe('Pictures from `shares.add-picture`, with their descriptions.'),
-  title: z.string().max(1000).optional().describe('Defaults to the conversation’s title. Empty: no title.'),
+  title: z
+    .string()
+    .max(1000)
+    .optional()
+    .describe('Defaults to the conversation’s title, unless `headings` divide several conversations. Empty: no title.'),
   comment: z.string().max(5000).optional(),
   highlight: z
     .string()
@@ -251,6 +283,18 @@ export const shares = defineMethods({
     input: z.strictObject({ ...shareSource.shape, share: postId.optional().describe('Previews an edit of this share.') }),
     output: sharePreview,
     errors: ['not-found', 'conflict', 'too-large'],
+  },
+  'shares.describe-parts': {
+    http: 'POST /api/v1/shares/describe-parts',
+    shows: ['library'],
+    summary: 'Describes conversations, messages and units, and suggests a heading for each. Leaves out those that are gone.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    reads: 'library',
+    input: z.strictObject({ items: z.array(targetId).max(MAX_PARTS).describe('The first item of each part.') }),
+    output: z.object({ items: z.array(partDescription), next: z.null() }),
+    errors: [],
   },
   'shares.prepare': {
     http: 'POST /api/v1/shares/prepare',

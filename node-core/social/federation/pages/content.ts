@@ -1,7 +1,8 @@
 /** A post's text as shown in link previews and to other servers. */
 
 import { assistantName } from '../../../contract/library/assistant-name.ts'
-import { type Card, type CardSource, cardOf } from '../../../contract/social/card.ts'
+import { type Card, type CardSource, cardOf, partLines } from '../../../contract/social/card.ts'
+import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { escapeMarkdown } from '../../../contract/social/post-messages.ts'
 import { foldTag } from '../../../contract/social/post-text.ts'
@@ -70,7 +71,11 @@ export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnVi
     const before = unit.role === role && !unit.first ? turns.pop() : undefined
     const markdown = markdownOf(unit)
     turns.push(
-      before ? { ...before, markdown: `${before.markdown}\n\n${markdown}` } : { prompt: unit.role === 'user', label, markdown },
+      before
+        ? { ...before, markdown: `${before.markdown}\n\n${markdown}` }
+        : isPartHeading(unit)
+          ? { prompt: false, label: '', markdown }
+          : { prompt: unit.role === 'user', label, markdown },
     )
     role = unit.role
   }
@@ -109,12 +114,13 @@ export function cardSourceOf(post: PostView): CardSource {
 export const cardPictureOf = (post: PostView): PostView['files'][number] | undefined =>
   post.files[cardOf(cardSourceOf(post)).pictures?.[0] ?? -1]
 
-function cardTurns({ question, highlight, assistant = 'Assistant' }: Card): TurnView[] {
-  if (!highlight) return []
+function cardTurns({ question, highlight, parts, assistant = 'Assistant' }: Card): TurnView[] {
+  const listed = parts ? [{ prompt: false, label: '', markdown: partLines(parts).map(escapeMarkdown).join('\n') }] : []
+  if (!highlight) return listed
   const passage = { prompt: highlight.prompt === true, label: highlight.prompt ? 'Prompt' : assistant, markdown: highlight.text }
   const prompt = { prompt: true, label: 'Prompt', markdown: escapeMarkdown(question ?? '') }
   // A picture's highlight has no text.
-  return [prompt, passage].filter(({ markdown }) => markdown !== '')
+  return [...listed, prompt, passage].filter(({ markdown }) => markdown !== '')
 }
 
 export const hashtagUrl = (post: PostView, name: string): string | undefined =>
@@ -128,9 +134,10 @@ export function summaryOf(post: PostView, author: string): { title: string; desc
     htmlToText(markdownToHtml(markdown.slice(0, 600)).text)
       .replace(/\s+/g, ' ')
       .trim()
-  const { title = untitled, comment, question, highlight, assistant = 'Answer' } = cardOf(cardSourceOf(post))
+  const { title = untitled, comment, question, highlight, parts, assistant = 'Answer' } = cardOf(cardSourceOf(post))
   const pieces = [
-    excerpt(plain(comment), highlight ? 100 : DESCRIPTION),
+    excerpt(plain(comment), highlight || parts ? 100 : DESCRIPTION),
+    parts && partLines(parts).join(' '),
     question && `“${excerpt(question, 70)}”`,
     highlight?.text && `${highlight.prompt ? 'Prompt' : assistant}: ${plain(highlight.text)}`,
   ]
@@ -145,7 +152,11 @@ export function portableHtml(post: PostView, mentions: ReadonlyMap<string, strin
   const card = cardOf(cardSourceOf(post))
   const said = post.units.filter((unit) => isSaid(unit) || isSummaryUnit(unit))
   const isShort = !post.truncated && !card.highlight?.chosen && !leadingUnits(said, WHOLE).cut
-  const rest = (card.length ?? 0) > 2 ? `All ${card.length} messages are` : 'The conversation continues'
+  const rest = card.parts
+    ? 'All parts are'
+    : (card.length ?? 0) > 2
+      ? `All ${card.length} messages are`
+      : 'The conversation continues'
   for (let budget = 3000; ; budget = Math.floor(budget / 2)) {
     const isWhole = isShort && budget >= WHOLE
     const turns = isWhole ? turnsOf(said, post.model) : budget > 0 ? cardTurns(card) : []
@@ -162,7 +173,7 @@ export function portableHtml(post: PostView, mentions: ReadonlyMap<string, strin
       !linkLeads && link,
       turns.map(({ prompt, label, markdown }) => {
         const body = markdownToHtml(markdown)
-        return markup`<p><em>${label}:</em></p>${prompt ? markup`<blockquote>${body}</blockquote>` : body}`
+        return markup`${label && markup`<p><em>${label}:</em></p>`}${prompt ? markup`<blockquote>${body}</blockquote>` : body}`
       }),
       !isWhole && turns.length > 0 && markup`<p><em>[…] ${rest} at the link above.</em></p>`,
       post.quote && budget > 0 && markup`<p class="quote-inline">RE: <a href="${post.quote}">${post.quote}</a></p>`,

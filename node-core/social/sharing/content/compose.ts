@@ -6,10 +6,12 @@ import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId, ConversationId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
+import { headingMarkdown, isPartHeading } from '../../../contract/social/parts.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
 import { bareSecrets, type Field, isJson, prepareFile, stripEmbeddedImages } from '../../../library/redaction/index.ts'
 import { compiled } from '../../../util/compiled.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
+import { headingPlacer, hiddenQuoteCheck, withPlainHeadings } from './headings.ts'
 import { conversationOf, type Unit } from './select.ts'
 import { withoutHiddenEnd } from './title-end.ts'
 
@@ -114,9 +116,16 @@ async function collect({ units: chosen, summary = [], hasFacts, readBlob }: Mate
     return { role: unit.role, kind: 'attachment', text: '', attachment: report.attachment }
   }
 
+  const headingBefore = headingPlacer(source)
   for (const unit of chosen) {
     const shared = unit.file ? await attach(unit, unit.file) : postUnitOf(unit)
     if (!shared) continue
+    const heading = unit.step ? undefined : headingBefore(unit.id)
+    if (heading) {
+      units.push(heading)
+      unitIds.push(null)
+      message = undefined
+    }
     if (hasFacts && unit.doubt) shared.doubt = unit.doubt
     units.push(speaker(unit) === message ? shared : { ...shared, first: true, model: unit.model })
     unitIds.push(unit.id)
@@ -151,7 +160,11 @@ export async function recompose(
     const file = prepareFile(bytes, attachment.mime, '')
     return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
   })
-  return await assemble({ units, unitIds: [], files: [], attached }, { ...material, title, stepsNotShared }, source)
+  return await assemble(
+    { units: withPlainHeadings(units), unitIds: [], files: [], attached },
+    { ...material, title, stepsNotShared },
+    source,
+  )
 }
 
 async function assemble(
@@ -186,7 +199,9 @@ async function assemble(
       fieldOf(`units.${order}.`, unit, 'code', { isCopy: true, language: unit.language, voice: 'tool', order }),
     ),
     ...units.flatMap((unit, order) =>
-      labels.filter((key) => unit[key]).flatMap((key) => fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order })),
+      labels
+        .filter((key) => unit[key] && !isPartHeading(unit))
+        .flatMap((key) => fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order })),
     ),
     ...attached.flatMap(({ attachment, report }, index) => {
       const order = units.findIndex((unit) => unit.attachment === index)
@@ -213,7 +228,17 @@ async function assemble(
     checked[0] = shortened
     marks[0] = marks[0]?.filter(({ end }) => end < shortened.text.length) ?? []
   }
-  for (const [index, { write }] of fields.entries()) write(checked[index]?.redacted ?? '')
+  const headingPlaces = new Set(units.flatMap((unit, order) => (isPartHeading(unit) ? `units.${order}.text` : [])))
+  const isHeading = (index: number): boolean => headingPlaces.has(fields[index]?.place ?? '')
+  const quotesHidden = hiddenQuoteCheck(checked.filter((_, index) => !isHeading(index)))
+  for (const [index, { write }] of fields.entries()) {
+    const result = checked[index] ?? { text: '', redacted: '' }
+    const isDropped = isHeading(index) && quotesHidden(result)
+    if (isDropped) marks[index] = []
+    write(isDropped ? '' : result.redacted)
+  }
+  // Escaping comes last, because the rules would not find an address such as `a\_b@example.org`.
+  for (const [index, unit] of units.filter(isPartHeading).entries()) unit.text = headingMarkdown(index + 1, unit.text)
   draft.title ||= undefined
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {

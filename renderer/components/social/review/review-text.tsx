@@ -4,6 +4,8 @@ import { type KeyboardEvent, memo, type ReactNode, type SyntheticEvent, useMemo 
 import type { MarkedText, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
+import { shownHighlight } from '../../../../node-core/contract/social/card.ts'
+import { headingLine, isPartHeading } from '../../../../node-core/contract/social/parts.ts'
 import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
 import { fencedShape, shapeOf } from '../../../../node-core/view/artifact-shape.ts'
@@ -72,7 +74,8 @@ interface ContentProps extends Pick<ShareSource, 'pictures'> {
 }
 
 const Content = memo(function Content({ preview, marked, pictures }: ContentProps) {
-  const { content, files, highlight, unitIds } = preview
+  const { content, files, unitIds } = preview
+  const highlight = shownHighlight(preview.highlight)
   const text = useText()
   const textAt = textsOf(content, files, marked)
   const show = (place: string, isMarkdown = false): ReactNode =>
@@ -135,11 +138,28 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
       </div>
     )
   }
+  const headings = content.units.flatMap((one, index) => (isPartHeading(one) ? index : []))
+  /** A heading's marks are positions in its plain text, which has no number. */
+  function heading(one: PostUnit, index: number): ReactNode {
+    const place = `units.${index}.text`
+    return (
+      <div key={place} className={`v-part ${css.part}`} dir="auto">
+        {textAt(place).marks.length > 0 ? (
+          <>
+            {headings.indexOf(index) + 1}. {show(place)}
+          </>
+        ) : (
+          headingLine(one)
+        )}
+      </div>
+    )
+  }
+  const usualModel = headings.length > 0 ? undefined : content.model
   const starts = turnStarts(preview)
   const messages: { head: PostUnit; role: Exclude<PostUnit['role'], 'tool'>; start: number; units: ReactNode[] }[] = []
   for (const [index, one] of content.units.entries()) {
     const role = one.role === 'tool' || folded.has(one.kind) ? 'assistant' : one.role
-    if (messages.at(-1)?.role !== role || (one.first && role === 'user') || index === starts[0])
+    if (messages.at(-1)?.role !== role || (one.first && role === 'user') || index === starts[0] || headings.includes(index - 1))
       messages.push({ head: one, role, start: index, units: [] })
     const isHighlight = highlight !== undefined && index >= highlight.unit && index <= highlight.lastUnit
     messages.at(-1)?.units.push(
@@ -148,7 +168,9 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
       </Paragraph>,
     )
   }
-  const turns = Map.groupBy(messages, ({ start }) => starts.findLastIndex((first) => first <= start))
+  const turns = Map.groupBy(messages, ({ head, start }) =>
+    starts.findLastIndex((first) => first <= (isPartHeading(head) ? start + 1 : start)),
+  )
   const loose = [...content.attachments.keys()].filter((index) => !content.units.some((one) => one.attachment === index))
   return (
     <>
@@ -158,16 +180,20 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
       {content.title && <div className="v-title">{show('title')}</div>}
       {[...turns].map(([turn, own]) => (
         <TrimmableTurn key={`${unitIds?.[starts[turn] ?? -1]} ${own[0]?.role}`} turn={turn} count={starts.length}>
-          {own.map(({ head, role, start, units }) => (
-            <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
-              <p className="v-speaker" title={role === 'assistant' ? (head.model ?? content.model) : undefined}>
-                {isSummaryUnit(head)
-                  ? text('content.summary')
-                  : (role === 'assistant' && assistantName(head.model ?? content.model ?? '')) || text(`content.speaker.${role}`)}
-              </p>
-              {units}
-            </div>
-          ))}
+          {own.map(({ head, role, start, units }) =>
+            isPartHeading(head) ? (
+              heading(head, start)
+            ) : (
+              <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
+                <p className="v-speaker" title={role === 'assistant' ? (head.model ?? usualModel) : undefined}>
+                  {isSummaryUnit(head)
+                    ? text('content.summary')
+                    : (role === 'assistant' && assistantName(head.model ?? usualModel ?? '')) || text(`content.speaker.${role}`)}
+                </p>
+                {units}
+              </div>
+            ),
+          )}
         </TrimmableTurn>
       ))}
       {content.stepsNotShared ? (

@@ -24,3 +24,10 @@ it('names the kept messages when there are too many to leave out', () => {
   const omit = ['c-2-1' as UnitId]
   expect(trimmed({ omit }, previewOf(1500), 1, 'only')).toEqual({ items: [idOf(2), idOf(3)], omit })
 })
+
+it('leaves out only its own passage of a message that is in two parts', () => {
+  const units = ['heading', 'prose', 'heading', 'prose'].map((kind) => ({ role: 'assistant', kind, text: 'Yes' }) as PostUnit)
+  const unitIds = [null, 'c-0-0', null, 'c-0-3'] as (UnitId | null)[]
+  const preview = { content: { units, attachments: [] }, unitIds, messageIds: [idOf(0)] }
+  expect([0, 1].map((turn) => trimmed({}, preview, turn, 'out'))).toEqual([{ omit: ['c-0-0'] }, { omit: ['c-0-3'] }])
+})

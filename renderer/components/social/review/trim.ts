@@ -23,12 +23,20 @@ export const turnStarts = ({ content, unitIds = [] }: Preview): number[] =>
 export function trimmed({ omit = [] }: Selection, preview: Preview, turn: number, trim: Trim): Selection {
   const { unitIds = [], messageIds = [] } = preview
   const starts = turnStarts(preview)
-  const messageAt = (index: number | undefined): number =>
-    index === undefined ? messageIds.length : messageIds.findIndex((id) => unitIds[index]?.startsWith(`${id}-`))
-  const [start, end] = [turn === 0 ? 0 : messageAt(starts[turn]), messageAt(starts[turn + 1])]
-  const [before, own, after] = [messageIds.slice(0, start), messageIds.slice(start, end), messageIds.slice(end)]
-  const omitted = new Set([...omit, ...{ only: [...before, ...after], from: before, until: after, out: own }[trim]])
+  const isDropped = (at: number): boolean => ({ only: at !== turn, from: at < turn, until: at > turn, out: at === turn })[trim]
+  const units = unitIds.flatMap((id, index) => (id ? { id, turn: starts.findLastIndex((start) => start <= index) } : []))
+  const byMessage = Map.groupBy(units, ({ id }) => id.slice(0, id.lastIndexOf('-')))
+  const omitted = new Set(omit)
+  let current = 0
+  for (const message of messageIds) {
+    const own = byMessage.get(message) ?? []
+    current = own[0]?.turn ?? current
+    const dropped = own.filter((unit) => isDropped(unit.turn))
+    if (dropped.length === own.length && isDropped(current)) omitted.add(message)
+    // Passages of one message can be in several parts.
+    else for (const { id } of dropped) omitted.add(id)
+  }
   if (omitted.size <= MAX_ITEMS) return { omit: [...omitted] }
   const all = new Set<string>(messageIds)
-  return { items: messageIds.filter((id) => !omitted.has(id)), omit: omit.filter((id) => !all.has(id)) }
+  return { items: messageIds.filter((id) => !omitted.has(id)), omit: [...omitted].filter((id) => !all.has(id)) }
 }

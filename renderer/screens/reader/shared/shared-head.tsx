@@ -1,6 +1,6 @@
 import { memo, type ReactNode } from 'react'
 import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
-import type { PostContent } from '../../../../node-core/contract/social/post.ts'
+import type { PartsSummary, PostContent } from '../../../../node-core/contract/social/post.ts'
 import { withChips } from '../../../../node-core/view/hidden-detail.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
 import { isLongTitle } from '../../../../node-core/view/long-title.ts'
@@ -15,15 +15,17 @@ interface Props {
   id: string
   title: string
   length: number | undefined
+  parts: PartsSummary | undefined
   content: PostContent
   /** Says who shared it. */
   children: ReactNode
 }
 
 /** What precedes shared text: the sender's comment, the title, and the files that a session changed. */
-export const SharedHead = memo(function SharedHead({ id, title, length, content, children }: Props) {
+export const SharedHead = memo(function SharedHead({ id, title, length, parts, content, children }: Props) {
   const text = useText()
   const { comment, quote, model, units } = content
+  const assistants = parts?.assistants ?? (model ? [assistantName(model)] : [])
   return (
     <header className={css.head}>
       {children}
@@ -38,8 +40,11 @@ export const SharedHead = memo(function SharedHead({ id, title, length, content,
           {withChips(title)}
         </h1>
         <ul className={css.facts}>
-          {model && <li>{assistantName(model)}</li>}
-          {!!length && <li>{text('library.messages', { count: length })}</li>}
+          {assistants.map((name) => (
+            <li key={name}>{name}</li>
+          ))}
+          {parts && content.title && <li>{text('content.card.parts', { count: parts.count })}</li>}
+          {!parts && !!length && <li>{text('library.messages', { count: length })}</li>}
         </ul>
       </div>
       <KitContext value={appKit}>

@@ -14,6 +14,8 @@ import {
 import { useSearchParams } from 'wouter'
 import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
+import { shownHighlight } from '../../../../node-core/contract/social/card.ts'
+import { isPartHeading, summarizeParts } from '../../../../node-core/contract/social/parts.ts'
 import { type Highlight, type PostContent, textOf } from '../../../../node-core/contract/social/post.ts'
 import { shownTitle } from '../../../../node-core/text/shown-title.ts'
 import { withChips } from '../../../../node-core/view/hidden-detail.ts'
@@ -98,7 +100,8 @@ export interface SharedReaderProps {
 
 /** It opens where Back left it, or else at the search hit, `linked`, `goal`, the kept position or the highlight. */
 export function SharedReader(props: SharedReaderProps) {
-  const { id, content, asker, highlight, asides = noAsides, marker, reply, pane, file } = props
+  const { id, content, asker, asides = noAsides, marker, reply, pane, file } = props
+  const highlight = shownHighlight(props.highlight)
   const text = useText()
   const summary = text('content.summary')
   const path = useMemo(() => ({ shared: id, units: readerUnits(id, content, summary) }), [id, content, summary])
@@ -194,11 +197,14 @@ export function SharedReader(props: SharedReaderProps) {
     props.closePane?.()
     if (!pane || !panel.open) panel.toggle()
   }
-  function speakerOf({ role, author, model }: Unit): string {
-    if (role === 'user') return asker
+  function speakerOf(unit: Unit): string {
+    const { role, author, model } = unit
+    if (role === 'user' || isPartHeading(unit)) return asker
     return author ?? (model ? assistantName(model) : text(role === 'system' ? 'reader.system' : 'library.role.assistant'))
   }
-  const title = shownTitle(content.title ?? '') || text('content.page.shared')
+  const parts = useMemo(() => summarizeParts(content.units), [content])
+  const title =
+    shownTitle(content.title ?? '') || (parts ? text('content.card.parts', { count: parts.count }) : text('content.page.shared'))
   const loose = [...content.attachments.keys()].filter((index) => !content.units.some(({ attachment }) => attachment === index))
 
   return (
@@ -240,7 +246,7 @@ export function SharedReader(props: SharedReaderProps) {
             keys={keys}
             keep={hasAllRows ? [...units.keys()] : []}
             head={
-              <SharedHead id={id} title={title} length={props.length} content={content}>
+              <SharedHead id={id} title={title} length={props.length} parts={parts} content={content}>
                 {props.byline}
               </SharedHead>
             }

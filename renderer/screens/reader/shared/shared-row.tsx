@@ -1,6 +1,8 @@
 import { MessageCirclePlus } from 'lucide-react'
 import { memo, type ReactNode } from 'react'
+import { isPartHeading } from '../../../../node-core/contract/social/parts.ts'
 import { type Kit, KitContext } from '../../../../node-core/view/kit.ts'
+import { PartHeading } from '../../../../node-core/view/post.ts'
 import { UnitContent } from '../../../../node-core/view/unit-content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { IconButton } from '../../../components/button.tsx'
@@ -33,7 +35,7 @@ export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }:
   return (
     <RowFrame {...frame} marked={frame.marked && !isHighlight}>
       <div className={`${rows.content} ${css.content}`} data-highlight={isHighlight || undefined} data-step={isStep || undefined}>
-        {named && (
+        {named && !isPartHeading(unit) && (
           <div className={heads.head}>
             <h2 className={heads.name}>
               <bdi>{name}</bdi>
@@ -42,7 +44,13 @@ export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }:
         )}
         <div className={rows.text} data-unit={index}>
           <KitContext value={kit}>
-            {unit.kind === 'attachment' ? file : <Content unit={unit} around={around} under={under} result={result} />}
+            {unit.kind === 'attachment' ? (
+              file
+            ) : isPartHeading(unit) ? (
+              <PartHeading unit={unit} />
+            ) : (
+              <Content unit={unit} around={around} under={under} result={result} />
+            )}
           </KitContext>
         </div>
       </div>

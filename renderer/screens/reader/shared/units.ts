@@ -1,6 +1,7 @@
 /** Shared content in the form that the reader shows. A unit keeps its index, by which replies and the highlight name it. */
 
 import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
+import { headingLine, isPartHeading } from '../../../../node-core/contract/social/parts.ts'
 import type { Highlight, PostContent, PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { headingOf, oneLine } from '../../../../node-core/text/outline-text.ts'
 import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
@@ -9,8 +10,9 @@ import type { Unit } from '../../../queries/library/units.ts'
 import { searchedPattern } from '../find/find.ts'
 import type { Heading } from '../outline.tsx'
 
-/** Tools work within the assistant's answer. */
-const roleOf = (unit: PostUnit): Unit['role'] => (unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role)
+/** Tools work within the assistant's answer. A part's heading is not a prompt, and stands between the speakers. */
+const roleOf = (unit: PostUnit): Unit['role'] =>
+  isPartHeading(unit) ? 'system' : unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role
 
 /** `summary` is the speaker's name for a session's summary. */
 export function readerUnits(id: string, { units, model }: PostContent, summary: string): Unit[] {
@@ -21,7 +23,8 @@ export function readerUnits(id: string, { units, model }: PostContent, summary: 
     const role = roleOf(unit)
     const first = !before || (unit.first === true && !isSummaryUnit(unit)) || role !== roleOf(before) || unit.step !== before.step
     if (first) start = index
-    if (!unit.step) writer = unit.model ?? writer
+    if (isPartHeading(unit)) writer = undefined
+    else if (!unit.step) writer = unit.model ?? writer
     return {
       ...unit,
       id: `${id}-${start}-${index - start}` as UnitId,
@@ -31,13 +34,17 @@ export function readerUnits(id: string, { units, model }: PostContent, summary: 
       first,
       model: role === 'assistant' ? writer : undefined,
       author: isSummaryUnit(unit) ? summary : undefined,
-      folded: unit.step || role === 'system',
+      folded: unit.step || unit.role === 'system',
     }
   })
 }
 
-/** The questions, and the headings of the answers. */
+/** The parts, if the post has any. Otherwise the questions, and the headings of the answers. */
 export function outlineOf(units: readonly Unit[]): Heading[] {
+  const parts = units.flatMap((unit, index): Heading | [] =>
+    isPartHeading(unit) ? { index, kind: 'question', level: 0, text: oneLine(headingLine(unit)) } : [],
+  )
+  if (parts.length > 0) return parts
   let asked: MessageId | undefined
   return units.flatMap(({ role, kind, text, folded, message }, index): Heading | [] => {
     if (folded || message === asked || !text.trim()) return []

@@ -1,0 +1,103 @@
+/** Describes the parts that a user has collected, and suggests a heading for each. Nothing here is sent unless the caller passes it on. */
+import { MAX_HEADING_LENGTH, type PartDescription } from '../../../contract/api/social/shares.ts'
+import type { Message } from '../../../contract/content.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
+import type { ConversationId, MessageId, UnitId } from '../../../contract/ids.ts'
+import { assistantName, sharedModel } from '../../../contract/library/assistant-name.ts'
+import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
+import { isSlight, isWeakTitle, titleLineOf } from '../../../contract/library/title.ts'
+import { decoded } from '../../../contract/method.ts'
+import { isSaid } from '../../../contract/social/turns.ts'
+import { TITLE_WITHIN } from '../../../library/conversations/index.ts'
+import { stripMarkdown } from '../../../text/strip-markdown.ts'
+import { clip } from './excerpt.ts'
+import { type AccountCall, conversationOf, type LibraryReads, selectUnits } from './select.ts'
+import { titleWithin } from './title.ts'
+
+const excerpt = { characters: 400, units: 20 }
+/** How far before a passage its prompt is sought. */
+const UNITS_BEFORE = 200
+/** A shorter sentence, such as “Can you help?”, needs the ones before it. */
+const SHORTEST_QUESTION = 30
+
+/** A prompt's first line, or else a sentence of it that asks. Neither is ever cut, because half a secret would not be detected. */
+function questionIn(prompt: string): string | undefined {
+  const written = titleLineOf(prompt) ?? ''
+  const line = written.length <= 10 * MAX_HEADING_LENGTH ? stripMarkdown({ text: written, marks: [] }).text.trim() : ''
+  if (line.length <= MAX_HEADING_LENGTH) return isSlight(line) ? undefined : line
+  return line
+    .split(/(?<=\p{Ll}{3}[.!?؟])\s+|(?<=[。？])/u)
+    .find((one) => /[?؟？]$/.test(one) && one.length >= SHORTEST_QUESTION && one.length <= MAX_HEADING_LENGTH)
+}
+
+/** The prompt as a share would hold it: with the user's edits, and without what a program added. */
+async function questionOf(library: LibraryReads, call: AccountCall, prompt: MessageId): Promise<string | undefined> {
+  const selected = await selectUnits(library, call, { items: [prompt] }).catch(ignoreErrors('too-large'))
+  const words = selected?.shared.flat().filter(({ file, kind }) => !file && kind !== 'code') ?? []
+  return questionIn(words.map(({ text }) => text).join('\n'))
+}
+
+/** A title that quotes a message is not suggested, because it may be cut, and the message may be edited or left out. */
+async function independentTitle(
+  library: LibraryReads,
+  call: AccountCall,
+  { id, title, edited }: { id: ConversationId; title: string | null; edited: { title?: boolean | undefined } },
+): Promise<string | undefined> {
+  if (!title || title.length > MAX_HEADING_LENGTH) return undefined
+  if (edited.title) return title
+  if (isWeakTitle(title) || /(?:…|\.{3})$/.test(title)) return undefined
+  return await titleWithin(title, [], async () => {
+    const page = await library['conversations.messages']({ conversation: id, limit: TITLE_WITHIN }, call)
+    // The API's messages hold the stored parts.
+    return decoded(page).items as unknown as Message[]
+  })
+}
+
+async function describePart(library: LibraryReads, call: AccountCall, item: PartDescription['item']): Promise<PartDescription> {
+  const conversation = conversationOf(item)
+  const [, key, index] = item.split('-')
+  const leaf = key ? (`${conversation}-${key}` as MessageId) : undefined
+  const chat = decoded(await library['conversations.get']({ conversation }, call))
+  const read = async (page: { start?: UnitId | MessageId | undefined; at?: number; limit: number }) =>
+    decoded(await library['conversations.units']({ conversation, leaf, ...page }, call))
+  const { items: own, offset } = await read({ start: leaf && (item as UnitId | MessageId), limit: excerpt.units })
+  const at = Math.max(0, offset + 1 - UNITS_BEFORE)
+  const leading = leaf ? (await read({ at, limit: offset + 1 - at })).items : own
+  const prompts = leading.filter(({ first, role, hidden, folded }) => first && role === 'user' && !hidden && !folded)
+  const from = prompts.at(leaf ? -1 : 0)?.message
+
+  async function suggestion(): Promise<string | undefined> {
+    const question = async () => from && (await questionOf(library, call, from))
+    const title = () => independentTitle(library, call, chat)
+    return leaf ? ((await question()) ?? (await title())) : ((await title()) ?? (await question()))
+  }
+  const said = own.filter((unit) => isSaid(unit) && (index ? unit.id === item : !leaf || unit.message === leaf))
+  const model = leaf ? leading.find(({ message }) => message === leaf)?.model : own.find((unit) => unit.model)?.model
+  const assistant = leaf && own[0]?.role === 'user' ? undefined : sharedModel(chat.source, model)
+  const texts = said.map(({ text }) => withoutMarkers(text.slice(0, 4 * excerpt.characters)).trim())
+  return {
+    item,
+    conversation,
+    title: chat.title,
+    source: chat.source,
+    assistant: assistant && assistantName(assistant),
+    text: clip(texts.join('\n\n').trim(), excerpt.characters),
+    heading: (!chat.private && (await suggestion())) || '',
+    from,
+    private: chat.private || undefined,
+  }
+}
+
+/** Leaves out the items that do not exist, or that the caller may not read. */
+export async function describeParts(
+  library: LibraryReads,
+  call: AccountCall,
+  items: readonly PartDescription['item'][],
+): Promise<PartDescription[]> {
+  const described: PartDescription[] = []
+  for (const item of items) {
+    const found = await describePart(library, call, item).catch(ignoreErrors('not-found', 'private-conversation'))
+    if (found) described.push(found)
+  }
+  return described
+}
