@@ -8,6 +8,7 @@ import { lazyComponent } from './lazy-component.tsx'
 
 const Search = lazy(() => import('../screens/search/search.tsx'))
 const Notes = lazyComponent(() => import('../screens/notes/notes.tsx')).Part
+const Passages = lazyComponent(() => import('../screens/passages/passages.tsx')).Part
 const Capture = lazy(() => import('../screens/capture/capture.tsx'))
 const Imports = lazy(() => import('../screens/imports/imports.tsx'))
 const ImportReport = lazy(() => import('../screens/imports/report.tsx'))
@@ -71,6 +72,9 @@ export const Routes = () => (
     </Route>
     <Route path="/notes">
       <Library page={<Notes meanwhile={<Loading />} />} />
+    </Route>
+    <Route path="/passages">
+      <Library page={<Passages meanwhile={<Loading />} />} />
     </Route>
     <Route path="/capture">
       <Capture />

@@ -124,7 +124,7 @@ it('leaves out the home’s sections that cannot be loaded, without an error', a
   expect(screen.queryByRole('alert')).toBeNull()
 })
 
-it('shows the older starred passages on request', async () => {
+it('shows the older starred passages on their own page', async () => {
   const node = await nodeWith('Fix the cart', 'Fix the till')
   for (const { id: conversation } of (await node.call('conversations.list', {})).items)
     for (const { id } of (await node.call('conversations.units', { conversation })).items)
@@ -132,8 +132,8 @@ it('shows the older starred passages on request', async () => {
   await openApp(node)
   const passages = await screen.findByRole('region', { name: 'Starred passages' })
   expect(passages.querySelectorAll('li')).toHaveLength(3)
-  await press('Show more', passages)
-  await expect.poll(() => passages.querySelectorAll('li').length).toBe(4)
+  await user.click(screen.getByRole('link', { name: 'Show all' }))
+  expect((await screen.findByRole('list', { name: 'Starred passages' })).children).toHaveLength(4)
 })
 
 describe('the list’s rows', () => {

@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { ShareSource } from '../../node-core/contract/api/social/shares.ts'
 import { cardOf } from '../../node-core/contract/social/card.ts'
 import { isPartHeading } from '../../node-core/contract/social/parts.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { importTurns } from '../kit/social/turns.ts'
@@ -25,9 +26,9 @@ async function suggested(...items: string[]) {
 const bees = await importTurns(
   ada,
   ['When do bees swarm?', 'In May.\n\nMostly at noon.', 'How is a swarm caught?', 'With a box.'],
-  { title: 'Beekeeping' },
+  { title: 'Beekeeping', folder: fileFolder() },
 )
-const plums = await importTurns(ada, ['When do plums ripen?', 'In August.'], { title: 'Orchard' })
+const plums = await importTurns(ada, ['When do plums ripen?', 'In August.'], { title: 'Orchard', folder: fileFolder() })
 
 describe('headings', () => {
   it('stand before their parts, numbered in the order of the items', async () => {
@@ -70,7 +71,7 @@ describe('headings', () => {
     const text = '[x](https://example.org) <b>*a*</b> &amp; #\n# b'
     const source = headed([plums.messages[1], text])
     const shown = await preview(source)
-    expect(shown.content.units[0]?.text).toBe('## 1. \\[x\\]\\(https://example.org) \\<b\\>\\*a\\*\\</b\\> \\&amp; \\# \\# b\n\n')
+    expect(shown.content.units[0]?.text).toBe('## 1. [x\\](https://example.org) \\<b\\>\\*a\\*\\</b\\> \\&amp; \\# \\# b\n\n')
     expect(cardOf(shown).parts?.headings).toEqual([text.replace('\n', ' ')])
     const { html } = await ada.call('shares.file', source)
     expect(html).toContain('1. [x](https://example.org) &lt;b&gt;*a*&lt;/b&gt; &amp;amp; # # b</h2>')
@@ -82,6 +83,12 @@ describe('headings', () => {
     expect(cardOf(await preview(headed(...parts.slice(1)))).parts).toMatchObject({ count: 100, headings: { length: 8 } })
     await expect(preview(headed(...parts))).rejects.toMatchObject({ code: 'bad-request' })
   })
+})
+
+it('keeps a post’s title as text in a file and in its name', async () => {
+  const { name, html } = await ada.call('shares.file', { items: [plums.id], title: '../<b>Plums</b>: *a*' })
+  expect(name).toBe('b-Plums-b-a.html')
+  expect(html).not.toContain('<b>Plums')
 })
 
 describe('a heading’s text', () => {
@@ -142,6 +149,12 @@ describe('a suggestion', () => {
     ])
   })
 
+  it('is the title if the question only refers to an earlier answer', async () => {
+    const turns = ['Is this a good year for plums?', 'Yes.', 'Thanks, can you say that in French?', 'Oui.']
+    const { messages } = await importTurns(ada, turns, { title: 'Plum harvest' })
+    expect((await described(messages[1], messages[3])).map(({ heading }) => heading)).toEqual([turns[0], 'Plum harvest'])
+  })
+
   it('follows the user’s edit of the question', async () => {
     const { id, units, messages } = await importTurns(ada, ['Why did Ottoline lose her job?', 'Nobody knows.'], {
       title: 'New chat',
@@ -174,7 +187,9 @@ describe('a friend’s card', async () => {
   const bo = await socialNode({ handle: 'bo' })
   afterAll(() => bo.close())
   const circle = await circleOf(ada, 'Growers', [bo])
-  const long = await importTurns(ada, ['Describe the orchard.', 'The orchard was quiet all day.\n\n'.repeat(400)])
+  const long = await importTurns(ada, ['Describe the orchard.', 'The orchard was quiet all day.\n\n'.repeat(400)], {
+    folder: fileFolder(),
+  })
   async function received(more: ShareSource = {}) {
     const source = headed([long.messages[1], 'The orchard'], [plums.messages[1], 'Plums'], [bees.messages[3], ''])
     const { id } = await ada.call('shares.create', { ...source, ...more, policy: { circles: [circle] } })

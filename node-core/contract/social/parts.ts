@@ -7,8 +7,11 @@ import { assistantName } from '../library/assistant-name.ts'
 import { highlightLimits, type PartsSummary, type PostUnit } from './post.ts'
 
 const PART_HEADING = 'part-heading'
-/** A stand-in stays as it is, so that it is shown as a chip. Before a bracket it would begin a link, so that bracket is escaped. */
-const syntax = /(\[redacted[a-z\d ]*\])|[\\`*_[\]<>$~|#&]|(?<=\])\(/g
+/**
+ * Only closing square brackets are escaped, because `\[` begins a formula. A stand-in stays as it is, so that it is shown as a chip,
+ * and a bracket after it is escaped, because the two would make a link.
+ */
+const syntax = /(\[redacted[a-z\d ]*\])|[\\`*_\]<>$~|#&]|(?<=\[redacted[a-z\d ]*\])\(/g
 
 type Named = { readonly kind: string; readonly name?: string | undefined }
 export const isPartHeading = ({ kind, name }: Named): boolean => kind === 'heading' && name === PART_HEADING

@@ -4,7 +4,8 @@ import { documentKind } from '../library/document-language.ts'
 import type { PostContent, PostUnit } from './post.ts'
 import { isMadeFile } from './post-facts.ts'
 
-export const escapeMarkdown = (text: string): string => text.replace(/[\\`*_[\]<>$~|]/g, '\\$&')
+/** Only closing square brackets are escaped. That prevents a link, whereas `\[` would begin a formula. */
+export const escapeMarkdown = (text: string): string => text.replace(/[\\`*_\]<>$~|]/g, '\\$&')
 
 /** The first message holds the texts of `credits`, and the attachments that belong to no unit. */
 export function messagesOf(

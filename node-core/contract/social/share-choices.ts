@@ -34,3 +34,13 @@ export function isIncluded(
 /** The text that is sent for a heading: none, once any of the prompt that it repeats is left out. */
 export const sentHeading = ({ text, from }: Pick<PartHeading, 'text' | 'from'>, omit: readonly string[] = []): string =>
   from && omit.some((id) => id.startsWith(from)) ? '' : text
+
+/** Returns a function that gives the index of the first part that holds a unit or a message, or Infinity. */
+export function partFinder(headings: readonly PartHeading[]): (id: string) => number {
+  const owners = new Map<string, number>()
+  for (const [index, { items }] of headings.entries()) for (const id of items) if (!owners.has(id)) owners.set(id, index)
+  return (id) => {
+    const [conversation = '', message] = id.split('-')
+    return Math.min(...[conversation, `${conversation}-${message}`, id].map((holder) => owners.get(holder) ?? Infinity))
+  }
+}

@@ -1,6 +1,6 @@
 /** Previews a share exactly as the node will send it, then creates or edits it. */
 
-import { useMemo, useState } from 'react'
+import { type ReactNode, useMemo, useState } from 'react'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -34,6 +34,7 @@ import { usePhonesLeftOut, useReachesPhones } from './delta-chat/notices.tsx'
 import { reveal } from './links/host-choice.tsx'
 import { LinkOptions, useLinkPlan } from './links/link-options.tsx'
 import { usePageNotes } from './links/page-notes.tsx'
+import { PartList } from './parts/part-list.tsx'
 import { NeedsProfile } from './profile-form.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { conversationOf } from './review/trim.ts'
@@ -65,6 +66,10 @@ interface Props {
   initial: ShareSource
   share: Share | undefined
   circle?: string | undefined
+  /** Stands above the fields. */
+  note?: ReactNode
+  /** Called once the node has the share. The dialog may stay open, to hand out a link. */
+  shared?: (() => void) | undefined
   close: () => void
 }
 
@@ -89,7 +94,7 @@ interface EditorProps extends Props {
   handOut(saved: Saved): void
 }
 
-function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, handOut }: EditorProps) {
+function Editor({ initial, share, circle, note, shared, close, draft, hasDraft, save, finish, handOut }: EditorProps) {
   const text = useText()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base, setBase] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
@@ -214,6 +219,15 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
       : hasAudience
         ? readersOf({ ...policy, link: policy.link || plan.usesHost }, isOnWeb)
         : 'places.share.choose'
+  const hasParts = hasItems && Boolean(source.headings?.length)
+  const titleField = (
+    <Field
+      label={text('social.share.title')}
+      limit={limitOf(shares['shares.create'], 'title')}
+      value={source.title ?? preview.data?.content.title ?? ''}
+      onChange={({ target }) => change({ title: target.value })}
+    />
+  )
   function leave(kept: ShareDraft | undefined): void {
     save(kept)
     close()
@@ -253,6 +267,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
             action={send}
             answered={(saved) => {
               finish()
+              shared?.()
               if (needsHandOut(saved)) handOut(saved)
             }}
             confirm={(saved) =>
@@ -268,6 +283,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
         </>
       }
     >
+      {note}
       {conversation && <EarlierShares conversation={conversation} updated={close} />}
       <NeedsProfile>
         <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
@@ -302,6 +318,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
         onChange={({ target }) => change({ comment: target.value })}
       />
       <CircleHints circles={policy.circles} comment={source.comment} change={change} />
+      {hasParts && titleField}
+      {hasParts && <PartList review={review} initial={initial.headings ?? []} canArrange={!share} />}
       {!initial.items?.length && (
         <>
           <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />
@@ -326,12 +344,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, finish, 
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
-          <Field
-            label={text('social.share.title')}
-            limit={limitOf(shares['shares.create'], 'title')}
-            value={source.title ?? preview.data?.content.title ?? ''}
-            onChange={({ target }) => change({ title: target.value })}
-          />
+          {!hasParts && titleField}
           <More>
             <PolicyFields policy={policy} change={setPolicy} />
             <ContentOptions source={source} change={change} />

@@ -17,6 +17,7 @@ import { PlainForm } from '../../components/forms/form.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../components/save-file.ts'
+import { ShareSelection } from '../../components/social/parts/share-selection.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useProjectsApply } from '../../queries/applies.ts'
 import type { Work } from '../../queries/write.ts'
@@ -34,7 +35,7 @@ interface BulkBarProps {
   readonly done: () => void
 }
 
-/** Tags, moves, exports, archives or deletes the selection. After an error, unprocessed conversations stay selected. */
+/** Shares, tags, moves, exports, archives or deletes the selection. After an error, unprocessed conversations stay selected. */
 export default function BulkBar({ selected, open, deselect, isSelectingAll, selectAll, done }: BulkBarProps) {
   const text = useText()
   const client = useClient()
@@ -114,6 +115,7 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
         {action('library.bulk.export', Download, () => saving.run())}
         {action('library.delete', Trash2, () => setConfirming(true))}
       </div>
+      <ShareSelection parts={selected.map(({ id }) => [id])} disabled={disabled} />
       <ErrorNotice error={error} />
       <ErrorNotice error={saving.error} />
       {asked && (

@@ -1,7 +1,8 @@
-import { ListChecks, NotebookPen, Star } from 'lucide-react'
+import { ListChecks, NotebookPen, Star, TextQuote } from 'lucide-react'
 import { useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { ActionMenu } from '../../components/overlays/action-menu.tsx'
+import { presetTag } from '../passages/passage-links.ts'
 import { useLibraryState } from './library-state.ts'
 
 export default function ListMenu({ select }: { select: () => void }) {
@@ -9,8 +10,13 @@ export default function ListMenu({ select }: { select: () => void }) {
   const [, go] = useLocation()
   const [{ filters }, change] = useLibraryState()
   const toggleStarred = (): void => change({ filters: { ...filters, starred: !filters.starred } })
+  function showPassages(): void {
+    presetTag('')
+    go('/passages')
+  }
   const views = [
-    { name: text('library.filter.starred'), icon: Star, checked: filters.starred, act: toggleStarred },
+    { name: text('library.home.starred.chats'), icon: Star, checked: filters.starred, act: toggleStarred },
+    { name: text('library.home.starred'), icon: TextQuote, act: showPassages },
     { name: text('notes.title'), icon: NotebookPen, act: () => go('/notes') },
   ]
   return (

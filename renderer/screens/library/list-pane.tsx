@@ -13,11 +13,11 @@ import { ListHeading } from '../../components/row.tsx'
 import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList } from './conversation-list.tsx'
 import { EmptyList } from './empty-states.tsx'
-import { StarredPassages } from './home/starred-passages.tsx'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
 import { useList } from './list.tsx'
 import { LibraryHead, OriginLink } from './list-head.tsx'
+import { PassageLinks } from './passage-links.tsx'
 import { useListSelection } from './use-list-selection.ts'
 
 const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
@@ -133,11 +133,7 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
         )}
       </header>
       {!origin && !selection && !isFinding && children}
-      {filters.starred && !isFound && !origin && (
-        <div className={css.passages}>
-          <StarredPassages first={entries?.length === 0 ? 12 : 3} />
-        </div>
-      )}
+      {!isFound && !origin && <PassageLinks filters={filters} />}
       {error && (
         <div className={css.notice}>
           <ErrorNotice error={error} again={again} />

@@ -1,9 +1,13 @@
 import { Link } from 'wouter'
+import { presetTag } from '../passages/passage-links.ts'
 import { presetLibrary } from './library-state.ts'
 
-/** Opens the library filtered by a tag. */
-export const TagLink = ({ tag }: { tag: string }) => (
-  <Link href="/" onClick={() => presetLibrary({ tag: [tag] })}>
-    <bdi>{tag}</bdi>
-  </Link>
-)
+/** A conversation's tag opens the library filtered by it, and a passage's tag opens the passages that have it. */
+export const TagLink = ({ tag, target }: { tag: string; target: string }) => {
+  const isPassage = target.includes('-')
+  return (
+    <Link href={isPassage ? '/passages' : '/'} onClick={() => (isPassage ? presetTag(tag) : presetLibrary({ tag: [tag] }))}>
+      <bdi>{tag}</bdi>
+    </Link>
+  )
+}

@@ -54,7 +54,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
     <ul className={css.tags} aria-label={text('reader.tags')}>
       {tags.map((tag) => (
         <li key={tag} className={css.tag}>
-          <TagLink tag={tag} />
+          <TagLink tag={tag} target={target} />
           <button type="button" aria-label={text('reader.tag.remove', { tag })} onClick={() => untag(target, tag)}>
             <X size={12} aria-hidden />
           </button>
@@ -62,7 +62,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
       ))}
       {imported.map((tag) => (
         <li key={tag} className={css.tag} data-imported>
-          <TagLink tag={tag} />
+          <TagLink tag={tag} target={target} />
         </li>
       ))}
     </ul>

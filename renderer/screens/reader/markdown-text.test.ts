@@ -54,3 +54,7 @@ it('derives a file name from a conversation title, without characters such as / 
     }),
   )
 })
+
+it('keeps a title as text in a copied document', () => {
+  expect(documentOf('![a](https://example.org/a.png)\n<b>', [], () => '')).toBe('# ![a\\](https://example.org/a.png) \\<b\\>\n')
+})

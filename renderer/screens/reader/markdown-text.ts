@@ -1,6 +1,7 @@
 /** Converts units to Markdown, preserving the original source where it exists. */
 
 import { withoutMarkers } from '../../../node-core/contract/library/inline-markers.ts'
+import { escapeMarkdown } from '../../../node-core/contract/social/post-messages.ts'
 import type { Unit } from '../../queries/library/units.ts'
 import { numberOf } from './transcript/rows.ts'
 
@@ -22,10 +23,13 @@ export function markdownOf(chosen: readonly SelectedUnit[]): string {
   return `${trimEnd(out)}\n`
 }
 
+/** A title is text, so its signs are escaped. */
+export const titleLine = (title: string): string => `# ${escapeMarkdown(title.replace(/\s+/g, ' '))}`
+
 /** A standalone document with a title and speaker labels. */
 export function documentOf(title: string, chosen: readonly SelectedUnit[], speaker: (unit: Unit) => string): string {
   const sorted = [...chosen].sort((a, b) => a.index - b.index)
-  const parts = [`# ${title.replace(/\s+/g, ' ')}`]
+  const parts = [titleLine(title)]
   for (let at = 0; at < sorted.length; ) {
     const first = sorted[at] as SelectedUnit
     let end = at

@@ -10,6 +10,7 @@ import type { MessageId } from '../../messages/shape.ts'
 import { useRead } from '../../queries/api.ts'
 import { useJoinedCircles } from '../../queries/circles.ts'
 import { useProjects } from '../../queries/library/projects.ts'
+import { presetTag } from '../passages/passage-links.ts'
 import { labelsOf } from '../settings/labels.ts'
 import { isSection } from '../settings/sections.ts'
 
@@ -59,6 +60,16 @@ const own: readonly OwnCommand[] = [
       act: ({ go }) => go('/settings/network'),
     }),
   ),
+  {
+    id: 'passages',
+    name: 'library.home.starred',
+    words: 'commands.passages.words',
+    group: 'go',
+    act({ go }) {
+      presetTag('')
+      go('/passages')
+    },
+  },
   { id: 'new-project', name: 'projects.new', group: 'do', act: ({ go }) => go('/projects/new') },
   { id: 'followers', name: 'social.people.followers', group: 'go', act: ({ go }) => go('/people?list=followers') },
   { id: 'following', name: 'social.people.following', group: 'go', act: ({ go }) => go('/people?list=following') },

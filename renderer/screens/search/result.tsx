@@ -6,6 +6,8 @@ import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { Row, RowSnippet } from '../../components/row.tsx'
+import { withPart } from '../../components/social/parts/parts.ts'
+import { PartCheckbox, type PartSelection } from '../../components/social/parts/selection-bar.tsx'
 import { addressOf, type Line } from './hit-groups.ts'
 import { readableSnippet } from './readable-snippet.ts'
 import css from './search.module.css'
@@ -21,10 +23,11 @@ interface ResultProps {
   readonly expand: (key: string) => void
   readonly onFocus: () => void
   readonly opened: () => void
+  readonly selection: PartSelection | undefined
 }
 
 /** A search result with title, metadata and snippet. */
-export function Result({ line, at, isPartial, now, active, expanded, expand, onFocus, opened }: ResultProps) {
+export function Result({ line, at, isPartial, now, active, expanded, expand, onFocus, opened, selection }: ResultProps) {
   const text = useText()
   const { found, hit, first } = line
   const intl = useIntl()
@@ -42,8 +45,18 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
     }),
     [line, now, isPartial, expanded, text, intl],
   )
+  // A match in a message selects that message, and a match in the title the whole conversation.
+  const item = found.conversation && (hit ? hit.message : found.conversation.id)
   return (
-    <article data-first={first || undefined}>
+    <article data-first={first || undefined} data-selecting={selection !== undefined || undefined}>
+      {selection && item && (
+        <PartCheckbox
+          part={[item]}
+          selection={selection}
+          name={hit?.snippet.text ?? found.conversation?.title ?? ''}
+          tabIndex={active ? 0 : -1}
+        />
+      )}
       <Row
         large
         className={css.hit}
@@ -52,6 +65,11 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
         onFocus={onFocus}
         href={addressOf(found.conversation, hit)}
         onClick={opened}
+        onKeyDown={(event) => {
+          if (event.key !== ' ' || !selection || !item) return
+          event.preventDefault()
+          selection.change(withPart(selection.parts, [item], !selection.parts.some(([id]) => id === item)))
+        }}
         {...content}
       />
       {first && more > 0 && (

@@ -5,6 +5,7 @@ import { entryKey, useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
 import { useRowFocus } from '../../components/hooks/use-row-focus.ts'
+import type { PartSelection } from '../../components/social/parts/selection-bar.tsx'
 import { type Hit, type SearchInput, usePassages } from '../../queries/library/search.ts'
 import { groupHits, linesOf } from './hit-groups.ts'
 import { Result } from './result.tsx'
@@ -28,6 +29,8 @@ interface ResultsProps {
   readonly leave: () => void
   /** Shown above the results, and scrolls with them. */
   readonly before: ReactNode
+  /** Present while results are being selected. */
+  readonly selection: PartSelection | undefined
   readonly ref: Ref<ResultsHandle>
 }
 
@@ -43,7 +46,7 @@ interface ResultsState {
 }
 
 /** Keyboard-navigable results, restored on Back. */
-export function Results({ hits, input, nearest, more, loading, opened, leave, before, ref }: ResultsProps) {
+export function Results({ hits, input, nearest, more, loading, opened, leave, before, selection, ref }: ResultsProps) {
   const text = useText()
   const now = useNow(minute)
   const name = JSON.stringify(input)
@@ -168,6 +171,7 @@ export function Results({ hits, input, nearest, more, loading, opened, leave, be
                 keep({ ...place, active: line.key })
               }}
               opened={opened}
+              selection={selection}
             />
           )}
         </Virtualizer>

@@ -3,6 +3,7 @@ import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { pageEntry, useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
+import { Button } from '../../components/button.tsx'
 import { DamageNotice } from '../../components/damage-notice.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
@@ -13,6 +14,8 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { ModelInstallation } from '../../components/social/model-installation.tsx'
+import type { Part } from '../../components/social/parts/parts.ts'
+import { SelectionBar } from '../../components/social/parts/selection-bar.tsx'
 import { useByMeaning } from '../../queries/library/meaning.ts'
 import { byConversation, hitsPerPage, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { openFrom } from '../library/list-origin.ts'
@@ -46,6 +49,9 @@ export default function Search() {
   const [order, setOrder] = useEntryState<'rank' | 'newest'>('order', 'rank')
   const [scope, setScope] = useEntryState<(typeof scopes)[number]>('scope', 'all')
   const [expandedFor, setExpandedFor] = useEntryState('expanded', '')
+  // Undefined while nothing is being selected. The selection outlasts a query, so that several searches can add to it.
+  const [parts, setParts] = useEntryState<readonly Part[] | undefined>('parts', undefined)
+  const selection = parts && { parts, change: setParts }
   const screen = useRef<HTMLDivElement>(null)
   const field = useRef<HTMLInputElement>(null)
   const results = useRef<ResultsHandle>(null)
@@ -191,6 +197,11 @@ export default function Search() {
               ))}
             </div>
           )}
+          {(parts || (asking && inLibrary && found.length > 0)) && (
+            <Button kind="quiet" onClick={() => setParts(parts ? undefined : [])}>
+              {text(parts ? 'app.cancel' : 'library.bulk.select')}
+            </Button>
+          )}
           {inLibrary && (
             <FilterButton
               label={text('library.filter')}
@@ -253,6 +264,7 @@ export default function Search() {
           }}
           leave={() => (socialLinks().at(-1) ?? field.current)?.focus()}
           before={socialResults}
+          selection={selection}
         />
       )}
       {asking &&
@@ -274,6 +286,11 @@ export default function Search() {
             </button>
           )}
         </p>
+      )}
+      {selection && (
+        <div className={`${css.column} ${css.selection}`}>
+          <SelectionBar selection={selection} />
+        </div>
       )}
       <span className="visually-hidden" role="status">
         {asking &&

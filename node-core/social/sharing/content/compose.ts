@@ -223,14 +223,16 @@ async function assemble(
     bareSecrets(units),
   )
   const checked = fields.map(({ field }, index) => ({ text: field.text, redacted: texts[index] ?? '' }))
-  const shortened = draft.title && checked[0] && withoutHiddenEnd(checked[0], checked.slice(1))
+  const headingPlaces = new Set(units.flatMap((unit, order) => (isPartHeading(unit) ? `units.${order}.text` : [])))
+  const isHeading = (index: number): boolean => headingPlaces.has(fields[index]?.place ?? '')
+  // The title and a heading can quote the same hidden words, so neither counts as showing them.
+  const quotable = checked.filter((_, index) => fields[index]?.place !== 'title' && !isHeading(index))
+  const shortened = draft.title && checked[0] && withoutHiddenEnd(checked[0], quotable)
   if (shortened) {
     checked[0] = shortened
     marks[0] = marks[0]?.filter(({ end }) => end < shortened.text.length) ?? []
   }
-  const headingPlaces = new Set(units.flatMap((unit, order) => (isPartHeading(unit) ? `units.${order}.text` : [])))
-  const isHeading = (index: number): boolean => headingPlaces.has(fields[index]?.place ?? '')
-  const quotesHidden = hiddenQuoteCheck(checked.filter((_, index) => !isHeading(index)))
+  const quotesHidden = hiddenQuoteCheck(quotable)
   for (const [index, { write }] of fields.entries()) {
     const result = checked[index] ?? { text: '', redacted: '' }
     const isDropped = isHeading(index) && quotesHidden(result)

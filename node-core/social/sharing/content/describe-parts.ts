@@ -20,9 +20,16 @@ const UNITS_BEFORE = 200
 /** A shorter sentence, such as “Can you help?”, needs the ones before it. */
 const SHORTEST_QUESTION = 30
 
+/** A short follow-up such as “Thanks, make it shorter” does not say what its answer is about. Only English ones are recognized. */
+const refersBack =
+  /^(?:thanks?|yes|no|ok(?:ay)?|sounds|perfect|great|brilliant|and|also)\b|\b(?:it|this|that|these|those|them|him|her|again|more|other)\b/i
+
+const SHORT_FOLLOW_UP = 60
+const courtesy = /^(?:Thank(?:s| you)|Yes(?: please)?|H(?:ey|i|ello)(?: \p{L}+)?|Great|Brilliant|Perfect)[.,!]+\s+(?=\p{Lu})/u
+
 /** A prompt's first line, or else a sentence of it that asks. Neither is ever cut, because half a secret would not be detected. */
 function questionIn(prompt: string): string | undefined {
-  const written = titleLineOf(prompt) ?? ''
+  const written = titleLineOf(prompt)?.replace(courtesy, '') ?? ''
   const line = written.length <= 10 * MAX_HEADING_LENGTH ? stripMarkdown({ text: written, marks: [] }).text.trim() : ''
   if (line.length <= MAX_HEADING_LENGTH) return isSlight(line) ? undefined : line
   return line
@@ -67,9 +74,10 @@ async function describePart(library: LibraryReads, call: AccountCall, item: Part
   const from = prompts.at(leaf ? -1 : 0)?.message
 
   async function suggestion(): Promise<string | undefined> {
-    const question = async () => from && (await questionOf(library, call, from))
-    const title = () => independentTitle(library, call, chat)
-    return leaf ? ((await question()) ?? (await title())) : ((await title()) ?? (await question()))
+    const question = from && (await questionOf(library, call, from))
+    const isVague = question && prompts.length > 1 && question.length < SHORT_FOLLOW_UP && refersBack.test(question)
+    if (leaf && question && !isVague) return question
+    return (await independentTitle(library, call, chat)) ?? question
   }
   const said = own.filter((unit) => isSaid(unit) && (index ? unit.id === item : !leaf || unit.message === leaf))
   const model = leaf ? leading.find(({ message }) => message === leaf)?.model : own.find((unit) => unit.model)?.model

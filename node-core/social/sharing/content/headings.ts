@@ -2,21 +2,16 @@
 import type { PartHeading, ShareSource } from '../../../contract/api/social/shares.ts'
 import { headingTextOf, headingUnit, isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
-import { sentHeading } from '../../../contract/social/share-choices.ts'
+import { partFinder, sentHeading } from '../../../contract/social/share-choices.ts'
 import { STAND_IN } from '../updates/compare.ts'
 import type { Checked } from './title-end.ts'
 
-/**
- * Returns a function to call with the id of each unit that is shared, in order. It gives a part's heading at the part's first unit.
- * A unit that several parts name belongs to the first.
- */
+/** Returns a function to call with the id of each shared unit, in order. It gives a part's heading at the part's first unit. */
 export function headingPlacer({ headings = [], omit }: ShareSource): (unit: string) => PostUnit | undefined {
-  const owners = new Map<string, number>()
-  for (const [index, { items }] of headings.entries()) for (const id of items) if (!owners.has(id)) owners.set(id, index)
+  const partOf = partFinder(headings)
   const waiting = new Map<number, PartHeading>(headings.entries())
   return (unit) => {
-    const [conversation = '', message] = unit.split('-')
-    const index = Math.min(...[conversation, `${conversation}-${message}`, unit].map((id) => owners.get(id) ?? Infinity))
+    const index = partOf(unit)
     const heading = waiting.get(index)
     waiting.delete(index)
     return (

@@ -143,7 +143,7 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
   function heading(one: PostUnit, index: number): ReactNode {
     const place = `units.${index}.text`
     return (
-      <div key={place} className={`v-part ${css.part}`} dir="auto">
+      <h2 key={place} className={`v-part ${css.part}`} dir="auto">
         {textAt(place).marks.length > 0 ? (
           <>
             {headings.indexOf(index) + 1}. {show(place)}
@@ -151,7 +151,7 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
         ) : (
           headingLine(one)
         )}
-      </div>
+      </h2>
     )
   }
   const usualModel = headings.length > 0 ? undefined : content.model

@@ -30,11 +30,14 @@ export function useEditing({ preview, source, change, isCurrent, keepsSelection,
     if (isLost) dropHighlight()
   }, [isLost])
 
-  const { items, omit = [], highlight, cardUnit } = source
+  const { items, omit = [], headings, highlight, cardUnit } = source
   const conversation = conversationOf(items)
   const canTrim = Boolean(preview?.messageIds?.length) && !keepsSelection
   function select(changes: ShareSource): void {
-    setHistory([...history, { items, omit, ...(highlight && { highlight }), ...(cardUnit && { cardUnit }) }])
+    setHistory([
+      ...history,
+      { items, omit, ...(headings && { headings }), ...(highlight && { highlight }), ...(cardUnit && { cardUnit }) },
+    ])
     change(changes)
   }
   /** A sub-agent's steps go with their call, and a summary has no place in the library. */
@@ -52,6 +55,7 @@ export function useEditing({ preview, source, change, isCurrent, keepsSelection,
     canHighlight: Boolean(preview?.highlight) && !keepsHighlight && !preview?.content.warning,
     wasHighlightLost,
     isPart,
+    select,
     setHighlight,
     highlightUnits(indexes: readonly number[]): void {
       const [first = -1] = indexes
@@ -62,12 +66,18 @@ export function useEditing({ preview, source, change, isCurrent, keepsSelection,
     trim: (turn: number, trim: Trim): void => preview && select(trimmed(source, preview, turn, trim)),
     canLeaveOut: (units: readonly number[]): boolean => removableIds(units).length > 0,
     leaveOut: (units: readonly number[]): void => select({ omit: [...new Set([...omit, ...removableIds(units)])] }),
-    selectAll: canTrim && isPart && conversation ? (): void => select({ items: [conversation], omit: [] }) : undefined,
+    selectAll:
+      canTrim && isPart && conversation
+        ? (): void => select({ items: [conversation], omit: [], ...(headings && { headings: [] }) })
+        : undefined,
     canUndo: history.length > 0,
     undo(): void {
       setHighlightLost(false)
       setHistory(history.slice(0, -1))
-      change(history.at(-1) ?? {})
+      const earlier = history.at(-1) ?? {}
+      // A heading that was typed meanwhile stays.
+      const restored = earlier.headings?.map((old) => headings?.find((one) => one.items[0] === old.items[0]) ?? old)
+      change({ ...earlier, ...(restored && { headings: restored }) })
     },
   }
 }

@@ -1,32 +1,28 @@
 import { Star } from 'lucide-react'
-import { useState } from 'react'
 import { Link } from 'wouter'
 import { stars } from '../../../../node-core/contract/api/library/bookmarks.ts'
-import { unitPattern } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePages } from '../../../queries/api.ts'
+import { passageAddress, presetTag } from '../../passages/passage-links.ts'
 import { readableSnippet } from '../../search/readable-snippet.ts'
 import css from './home.module.css'
 import { Section, TitleOf } from './section.tsx'
 
 export const useStarredPassages = (limit: number) => usePages(stars['stars.list'], { limit })
 
-/** Starred answers and passages, each linked to its place. */
+/** The latest starred answers and passages, each linked to its place. */
 export function StarredPassages({ first }: { first: number }) {
   const text = useText()
-  // Each excerpt opens a conversation, so the home loads only those that it shows.
-  const [isExpanded, setExpanded] = useState(false)
-  const start = useStarredPassages(first)
-  const pages = useStarredPassages(isExpanded ? 50 : first)
-  const items = pages.items ?? start.items
-  const more = isExpanded ? pages.more : start.more && (() => setExpanded(true))
+  const { items } = useStarredPassages(first)
+  const all = (
+    <Link href="/passages" onClick={() => presetTag('')}>
+      {text('library.passages.all')}
+    </Link>
+  )
   return (
-    <Section title={text('library.home.starred')} first={first} layout="passages" more={more}>
+    <Section title={text('library.home.starred')} first={first} layout="passages" action={all}>
       {items?.map((one) => (
-        <Link
-          key={one.target}
-          href={`/c/${one.conversation}?starred&unit=${one.target}${unitPattern.test(one.target) ? '' : '-0'}`}
-        >
+        <Link key={one.target} href={passageAddress(one.target, true)}>
           <span className={css.excerpt} dir="auto">
             {readableSnippet({ text: one.text, marks: [] }, text('places.formula')).text}
           </span>

@@ -8,7 +8,7 @@ import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { UnitPath } from '../../../queries/library/units.ts'
 import { useAnnounce } from '../announce.tsx'
-import type { SelectedUnit } from '../markdown-text.ts'
+import { type SelectedUnit, titleLine } from '../markdown-text.ts'
 import { useSpeaker } from '../transcript/speaker.ts'
 import { blocksOf, copyRich, richTextOf } from './clipboard.ts'
 import { readSaid } from './said.ts'
@@ -40,7 +40,7 @@ export function useCopy(conversation: Conversation, path: UnitPath, shown: (one:
 
   async function allBlocks(): Promise<string[]> {
     const said = await readSaid(client.call, path, 0)
-    const blocks = [`# ${title.replace(/\s+/g, ' ')}`]
+    const blocks = [titleLine(title)]
     let last: string | undefined
     for (const [head, units] of Map.groupBy(said, (one) => one.head)) {
       const name = speaker(head)
