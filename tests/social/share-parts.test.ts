@@ -1,4 +1,5 @@
 /** A post with numbered parts and headings. */
+import { text as readText } from 'node:stream/consumers'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { ShareSource } from '../../node-core/contract/api/social/shares.ts'
 import { cardOf } from '../../node-core/contract/social/card.ts'
@@ -75,6 +76,18 @@ describe('headings', () => {
     expect(cardOf(shown).parts?.headings).toEqual([text.replace('\n', ' ')])
     const { html } = await ada.call('shares.file', source)
     expect(html).toContain('1. [x](https://example.org) &lt;b&gt;*a*&lt;/b&gt; &amp;amp; # # b</h2>')
+  })
+
+  it('name an untitled share in the author’s list', async () => {
+    const source = headed([plums.messages[1], 'Plums'], [bees.messages[3], 'Swarms'])
+    expect((await ada.call('shares.create', { ...source, policy: { link: true } })).summary).toBe('1. Plums\n2. Swarms')
+  })
+
+  it('are the sections of a saved Markdown file', async () => {
+    const source = headed([plums.messages[1], 'Plums'], [bees.messages[3], 'Swarms'])
+    const { id } = await ada.call('shares.create', { ...source, policy: { public: true } })
+    const markdown = await readText((await ada.client().download('export.post', { post: id })).bytes)
+    expect(markdown.match(/^## .*|^### \w+/gm)).toEqual(['## Part 1. Plums', '### ChatGPT', '## Part 2. Swarms', '### ChatGPT'])
   })
 
   it('are limited to 100', async () => {

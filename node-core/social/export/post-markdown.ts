@@ -3,8 +3,10 @@
  * Invariant: what someone wrote is either escaped within a line, or inside a quotation that it cannot close. So no text can pass
  * for a heading of the file, or for another person's reply.
  */
+
 import type { Reply } from '../../contract/api/social/feed.ts'
 import { assistantName } from '../../contract/library/assistant-name.ts'
+import { headingLine, isPartHeading } from '../../contract/social/parts.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
 import { closeOpenFence, details, fenced, formatTime, inline } from '../../library/export/index.ts'
@@ -98,15 +100,20 @@ function speakerOf({ author, content }: ExportedPost, unit: PostUnit): string {
   if (isSummaryUnit(unit)) return 'Summary'
   if (unit.role === 'system') return 'System'
   if (unit.role === 'user' && !unit.step && unit.kind !== 'tool-result') return inline(author.name)
-  const model = unit.model ?? content.model
+  // Each part names its own assistant.
+  const model = unit.model ?? (content.units.some(isPartHeading) ? undefined : content.model)
   if (!model) return 'Assistant'
   return inline(assistantName(model) === model ? model : `${assistantName(model)} (${model})`)
 }
 
 function conversation(post: ExportedPost, attachment: (index: number) => string): string[] {
-  const turns: { speaker: string; pieces: Piece[] }[] = []
+  const turns: { speaker: string; part?: string; pieces: Piece[] }[] = []
   let speaker = ''
   for (const [index, unit] of post.content.units.entries()) {
+    if (isPartHeading(unit)) {
+      turns.push({ speaker: '', part: inline(headingLine(unit)), pieces: [] })
+      continue
+    }
     const startsMessage = unit.first || unit.role !== post.content.units[index - 1]?.role
     // A tool's results and a sub-agent's steps belong to the assistant's turn.
     const isWithinTurn = index > 0 && (unit.step || unit.role === 'tool' || unit.kind === 'tool-result')
@@ -114,7 +121,7 @@ function conversation(post: ExportedPost, attachment: (index: number) => string)
     if (turns.at(-1)?.speaker !== speaker) turns.push({ speaker, pieces: [] })
     turns.at(-1)?.pieces.push(...piecesOf(unit, attachment))
   }
-  return turns.flatMap((turn) => [`### ${turn.speaker}`, ...quotedPieces(turn.pieces)])
+  return turns.flatMap((turn) => (turn.part ? `## Part ${turn.part}` : [`### ${turn.speaker}`, ...quotedPieces(turn.pieces)]))
 }
 
 function passageOf({ content }: ExportedPost, { passage }: Reply): string[] {
@@ -161,7 +168,9 @@ export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefine
       : []),
     ...[...attachments.keys()].filter((index) => !inUnits.has(index)).map(attachment),
     ...section('Outcome', written(thread.filter(({ outcome }) => outcome))),
-    ...section('Conversation', conversation(post, attachment)),
+    ...(units[0] && isPartHeading(units[0])
+      ? conversation(post, attachment)
+      : section('Conversation', conversation(post, attachment))),
     ...(stepsNotShared ? [`*Steps that the author did not share: ${stepsNotShared}.*`] : []),
     ...section('Replies', written(thread)),
   ]

@@ -11,6 +11,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { closedPosts, requireOpenPosts } from '../../contract/scope.ts'
+import { partLines } from '../../contract/social/card.ts'
 import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { filteredPage } from '../../util/filtered-page.ts'
@@ -30,9 +31,14 @@ import type { Publish } from './publisher.ts'
 import { unitedSource } from './restrictions.ts'
 import { decide, mapActions } from './rules.ts'
 import { savedTextsIn } from './saved-copies.ts'
-import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
+import { consentHistories, conversationOf, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
 import { answerOwnName, hidesPersonal, nameAnswersOf, setHidesPersonal, setWords, wordsOf } from './words.ts'
+
+function summaryOf({ content, highlight }: Snapshot): string {
+  if (!highlight?.parts) return textOf({ ...content, title: undefined })
+  return [content.comment, ...partLines(highlight.parts)].filter(Boolean).join('\n')
+}
 
 export function shareHandlers(
   deps: SharingDeps,
@@ -85,7 +91,7 @@ export function shareHandlers(
       noRecipients: delivery ? undefined : await noRecipientsOf(deps, access, address !== undefined && address.state !== 'none'),
       notTold: await notToldOf(deps, access),
       title: snapshot?.content.title ?? share.revokedTitle ?? null,
-      summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
+      summary: snapshot ? clip(summaryOf(snapshot), 200) : '',
       updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,
       conversation: snapshot && conversationOf(snapshot),
       picked: snapshot?.selection.end ? true : undefined,

@@ -14,12 +14,13 @@ import css from './library.module.css'
 
 function useLines(post: FeedItem) {
   const text = useText()
-  const { warning, limited, title, question, comment, highlight, assistant } = cardOf(post)
+  const { warning, limited, title, question, comment, highlight, parts, assistant } = cardOf(post)
   const cover = warning ? text('content.warning', { warning }) : limited && text('content.card.limited')
   const line = (markdown = '') => withChips(plainText(markdown, text('places.formula')))
+  const partCount = parts && text('content.card.parts', { count: parts.count })
   return {
-    name: cover || line(title || question || comment || post.author.name),
-    answer: highlight && line(highlight.text),
+    name: cover || line(title || question || comment || partCount || post.author.name),
+    answer: parts ? withChips(parts.headings.join(' · ')) : highlight && line(highlight.text),
     outcome: post.outcome && line(post.outcome.text),
     assistant,
     isCovered: Boolean(cover),

@@ -1,9 +1,10 @@
+import { ListChecks } from 'lucide-react'
 import { useCallback, useEffect, useMemo, useRef } from 'react'
 import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { pageEntry, useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
+import { IconButton } from '../../components/button.tsx'
 import { DamageNotice } from '../../components/damage-notice.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
@@ -198,9 +199,13 @@ export default function Search() {
             </div>
           )}
           {(parts || (asking && inLibrary && found.length > 0)) && (
-            <Button kind="quiet" onClick={() => setParts(parts ? undefined : [])}>
-              {text(parts ? 'app.cancel' : 'library.bulk.select')}
-            </Button>
+            <IconButton
+              label={text('library.bulk.select')}
+              aria-pressed={parts !== undefined}
+              onClick={() => setParts(parts ? undefined : [])}
+            >
+              <ListChecks size={16} aria-hidden />
+            </IconButton>
           )}
           {inLibrary && (
             <FilterButton

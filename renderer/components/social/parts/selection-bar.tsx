@@ -1,4 +1,5 @@
 /** Selecting the parts of a post from a list: a row's checkbox, and the bar below the list. */
+import type { MouseEvent } from 'react'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
 import css from './parts.module.css'
@@ -47,11 +48,17 @@ export function SelectionBar({
   title?: string | undefined
 }) {
   const text = useText()
+  function press({ detail }: MouseEvent): void {
+    // The second click of a double click would undo the first.
+    if (detail > 1) return
+    if (selectAll) selectAll()
+    else change([])
+  }
   return (
     <div className={css.bar}>
       <span role="status">{text('library.filter.chosen', { count: parts.length })}</span>
       {(selectAll || parts.length > 0) && (
-        <Button kind="quiet" onClick={selectAll ?? (() => change([]))}>
+        <Button kind="quiet" onClick={press}>
           {text(selectAll ? 'library.bulk.all' : 'library.passages.none-selected')}
         </Button>
       )}
