@@ -116,7 +116,7 @@ const uses: Record<string, Use | null> = {
   'chats.send': ({ conversation }) => ({ chat, share: { items: [conversation] } }),
   'shares.preview': items,
   'shares.prepare': whole,
-  'shares.describe-parts': items,
+  'shares.describe-parts': ({ conversation, units }) => ({ items: [conversation, ...units.slice(0, 2).map(({ id }) => id)] }),
   'shares.file': items,
   'shares.create': withChoices,
   'shares.of-conversations': several,
