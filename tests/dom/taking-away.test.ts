@@ -156,6 +156,21 @@ it('puts a saved copy back that the dialog’s draft leaves out', async () => {
   expect(sent).not.toContain('Pembleton')
 })
 
+it('says that the block holds if the removal from a circle fails', async () => {
+  await using cy = await socialNode({ handle: 'cy' })
+  await circleOf(ada, 'Painters', [cy])
+  await openApp(ada, `/people?${new URLSearchParams({ id: cy.did })}`, {
+    intercept: async (route, send) =>
+      /^(POST|DELETE) .*\/circles\//.test(route) ? Response.json({ code: 'storage-full' }, { status: 507 }) : send(),
+  })
+  await loaded()
+  await user.click(within(screen.getByRole('main')).getAllByRole('button', { name: 'Options' })[0])
+  await press('Block')
+  await user.click(await screen.findByRole('checkbox', { name: 'Also remove cy from Painters' }))
+  await user.click((await question()).getByRole('button', { name: 'Block' }))
+  await shows(/cy is blocked, but was not removed from Painters\./)
+})
+
 it('removes a blocked person from the circles that are ticked in the dialog', async () => {
   const [ticked, other] = [await circleWithPosts('Hikers'), await circleWithPosts('Rowers')]
   await circleOf(bo, 'Neighbours', [ada])

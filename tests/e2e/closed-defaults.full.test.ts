@@ -30,6 +30,7 @@ it('closes the links of a backup after “vivim restore”, and says what the ba
   expect(stderr).toMatch(/lacks the blocks that you made and the words that you hid after .*does not serve them yet/s)
   const restored = async (...flags: string[]) => (await machine.done(['share', 'restored', '--json', ...flags])).json()
   expect(await restored()).toMatchObject({ closed: true, items: [{}] })
+  expect((await machine.done(['share', 'list'])).stdout.match(/closed since a restore/g)).toHaveLength(1)
   await restored('--keep')
   expect(await restored()).toMatchObject({ closed: false, items: [] })
 })

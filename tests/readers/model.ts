@@ -144,7 +144,10 @@ function inMessage(state: State, message: Message, reader: Person, isOpen: Level
 function onComputer(state: State, reader: Person, as: 'owner' | 'token' | 'assistant'): Found[] {
   const opens = (owner: Person, source: string | undefined): Level =>
     as === 'owner' || owner !== reader ? MUST : openToPrograms(state, source)
-  const isOpen = (post: Post): Level => opens(post.author, post.source)
+  // projects.md: a post is hidden with the private copy that was saved from it.
+  const hasPrivateCopy = (post: Post): boolean =>
+    state.conversations.some(({ id, owner, savedPost }) => savedPost === post.id && opens(owner, id) < MUST)
+  const isOpen = (post: Post): Level => and(opens(post.author, post.source), surelyIf(!hasPrivateCopy(post)))
   // An assistant is promised the library. It gets the posts of the circles that it was given, and no chat messages.
   const social = surelyIf(as !== 'assistant')
 

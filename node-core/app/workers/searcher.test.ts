@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import type { Worker } from 'node:worker_threads'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { openStore } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -88,8 +88,11 @@ it('rejects a search with “too-many-requests” when 256 searches are already 
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })
 
-it('answers from the same thread after it has dropped its caches', async () => {
-  whenIdle?.()
+it('tells an idle thread to drop its caches, and answers from it afterwards', async () => {
+  const sent = vi.spyOn(threads[0], 'postMessage')
+  whenIdle()
+  expect(JSON.stringify(sent.mock.calls)).toContain('"rest"')
+  sent.mockRestore()
   expect((await find('quince')).total).toBe(1)
   expect(threads).toHaveLength(1)
 })
@@ -99,7 +102,7 @@ it('ends the thread after ten idle minutes', async () => {
   let idle = 0
   for (let step = 0; step < 2; step++) {
     idle += idleMs
-    whenIdle?.()
+    whenIdle()
   }
   await exited
   expect(idle).toBe(600_000)

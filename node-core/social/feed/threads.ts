@@ -224,6 +224,11 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     })
 
   delivery.on(threadMessage, async ({ account, from, body, wasParked }) => {
+    if (await people.isBlocked(account, from)) {
+      const { post, deleted, likes, reshares } = body
+      if (deleted.length === 0) throw new VivimError('forbidden')
+      return await apply(account, from, { post, replies: [], deleted, likes, reshares })
+    }
     if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from, wasParked)
     await apply(account, from, body)
   })

@@ -25,8 +25,8 @@ import type { People } from './types.ts'
  */
 const passesBlock =
   /^people\.(unfollow|reject|block|report)$|^(circles?|consent|catch-up)\.|^reconcile\.summary$|^chats\.(update|join|leave)$|delete$/
-/** Their handlers refuse these from a blocked VIVIM account too, after answering with a rejection or a deletion. */
-const answeredDespiteBlock = /^(people\.follow|feed\.reply)$/
+/** Their handlers refuse these from a blocked VIVIM account too, after answering with a rejection, or sending or applying a deletion. */
+const answeredDespiteBlock = /^(people\.follow|feed\.(reply|thread))$/
 
 export function createPeople(
   context: PeopleDeps['context'],

@@ -5,6 +5,7 @@ import { takesPrivate } from '../../../node-core/contract/social/actor-kind.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { Call } from '../../client.ts'
+import { errorText, InputError } from '../../components/errors.ts'
 import { Checkbox } from '../../components/forms/fields.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { Pending } from '../../components/social/controls.tsx'
@@ -32,7 +33,11 @@ export function BlockDialog({ person: { id: who, name }, close, also, done }: Pr
       close={close}
       action={async (call, _, data) => {
         await call(people['people.block'], { who })
-        for (const circle of data.getAll('circle')) await call(circles['circles.remove'], { circle: String(circle), who })
+        for (const circle of common.data?.items.filter(({ id }) => data.getAll('circle').includes(id)) ?? [])
+          await call(circles['circles.remove'], { circle: circle.id, who }).catch((cause: unknown) => {
+            const reason = errorText(cause, text, 'circle')
+            throw new InputError(text('social.effects.block.not-removed', { name, circle: circle.name, reason }), { cause })
+          })
         await also?.(call)
       }}
       done={() => done?.()}

@@ -3,7 +3,7 @@
 import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
 import type { Following } from '../../../contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
-import { VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import type { ConsentAnswer } from '../../../contract/social/policy.ts'
 import { textOf } from '../../../contract/social/post.ts'
@@ -293,10 +293,17 @@ export const shareCommands: readonly Command[] = [
           const { items, next } = await readPages(values, (page) => node.call('shares.list', page, signal))
           await warnOfWaitingChanges(context, node)
           const followed = (await node.call('shares.following', {}, signal)).items
-          return { items: items.map((share) => ({ ...share, following: followed.find(({ id }) => id === share.id) })), next }
+          const restored = await node.call('shares.restored-links', {}, signal).catch(ignoreErrors('forbidden'))
+          const listed = items.map((share) => ({
+            ...share,
+            following: followed.find(({ id }) => id === share.id),
+            closedByRestore: restored?.items.some(({ id }) => id === share.id) || undefined,
+          }))
+          return { items: listed, next }
         },
-        pageLines('Nothing shared yet.', (share: Followed) => [
+        pageLines('Nothing shared yet.', (share: Followed & { closedByRestore?: true | undefined }) => [
           ...followedLines(share),
+          ...(share.closedByRestore ? ['  Its link on this node is closed since a restore. See “vivim share restored”.'] : []),
           ...(share.state === 'active' && share.policy.expires ? [`  Expires ${formatDateTime(share.policy.expires)}.`] : []),
           ...(share.waitsFor ? [`  Held back: ${waitReasons[share.waitsFor]}.`] : []),
           ...(share.reachable === false ? ['  Others cannot open it on the web.'] : []),
