@@ -104,11 +104,11 @@ export function createRepair(
     if (message.change?.kind === 'delete') return true
     const { states } = await delivery.recipients(account, message.queued ?? [])
     const known = states.get(who)
-    // A message that was written after the account's removal stays undelivered, even if the account is added again.
+    // A message that was written after the account's removal stays undelivered, even if the account is added again or then leaves.
     const results = [...states.values()]
     const wasRefused =
       results.some(({ error }) => error === 'not-a-member') && !results.some(({ state }) => state === 'delivered')
-    if (wasRefused && orderOf(message) <= (memberOf(chat, account)?.since ?? 0)) return false
+    if (wasRefused && orderOf(message) <= (memberOf(chat, account)?.since ?? Infinity)) return false
     // It was written while they had blocked this account.
     if (known?.error === 'forbidden') return false
     const isConfirmed = known ? known.state === 'delivered' : !message.number
