@@ -2,6 +2,7 @@
  * Who may read what, once delivery has settled. The rules come from the manual, and never from what the code does. Where a
  * rule says MAY, the manual either states that limit or promises nothing, and the reader is one whom the author chose.
  */
+import { isDeepStrictEqual } from 'node:util'
 import {
   type Audience,
   areApart,
@@ -215,6 +216,10 @@ export function levelsFor(state: State, party: Party): (word: string) => Level {
   // backups.md: a restore promises only what the backup held. Ada's friends have lost nothing, so they get nothing back.
   const returns = only(party !== 'bo' && party !== 'cy', MAY)
   // deleting.md: a post that a friend returns has no known source, which can close it to a token.
-  const promised = surelyIf(party !== 'token')
+  // delivery.md: a share that was changed after the backup loses its link.
+  const wasChanged = backup.posts.some(
+    (post) => post.audience.link && !isDeepStrictEqual(post, byId(restored.before.posts, post.id)),
+  )
+  const promised = surelyIf(party !== 'token' && !(party === 'link reader' && wasChanged))
   return (word) => or(and(now(word), or(MAY, and(promised, before(word), then(word)))), and(returns, kept(word)))
 }

@@ -56,6 +56,8 @@ export interface Post {
   /** The version of the source that it shows. */
   version: number
   hidden: string[]
+  /** The words that the author's list has hidden in it. */
+  listed: string[]
   leftOut: number[]
   audience: Audience
   /** When it was written, and when it was last given to its audience. */

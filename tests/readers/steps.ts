@@ -126,8 +126,11 @@ function open(state: State, post: Post): void {
 function recompose(state: State, post: Post): void {
   const conversation = byId(state.conversations, post.source)
   const unwanted = [...post.hidden, ...state.alwaysHidden[post.author]]
-  post.words = without(asShown(conversation, post.leftOut), ...unwanted)
-  post.extras = without(conversation.extras, ...unwanted)
+  // redaction.md: a word that has left the list can stay hidden in a share.
+  const shown = without(asShown(conversation, post.leftOut), ...unwanted)
+  post.words = without(shown, ...post.listed)
+  post.extras = [...without(conversation.extras, ...unwanted), ...without(shown, ...post.words)]
+  post.listed.push(...state.alwaysHidden[post.author])
   post.version = conversation.version
 }
 
@@ -176,7 +179,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
   importAgain(state, { conversation: id, from, bringBack }) {
     const conversation = byId(state.conversations, id)
     if (bringBack) conversation.isDeleted = false
-    conversation.wasLeftOut = conversation.isDeleted
+    conversation.wasLeftOut ||= conversation.isDeleted
     if (from !== 'grown') return
     const added = [wordOf('ask', state.now), wordOf('answer', state.now)]
     conversation.turns.push(added)
@@ -235,6 +238,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
       timing,
       made: now,
       opened: now,
+      listed: [...state.alwaysHidden[actor]],
       barred: [],
       refusedBy: [],
       removedBy: [],
@@ -257,6 +261,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     const stays = (word: string): boolean => word !== hide && left.includes(word)
     // The list of words to hide in every new share may apply to an edit too.
     const listed = post.words.filter((word) => state.alwaysHidden[post.author].includes(word))
+    post.listed.push(...listed)
     post.words = without(post.words, ...listed).filter(stays)
     post.extras = [...post.extras, ...listed].filter(stays)
   },
