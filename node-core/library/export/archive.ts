@@ -9,6 +9,7 @@ import { throwIfCancelled } from '../../contract/errors.ts'
 const LARGE = 0xf000_0000
 /** Twice as fast as the default level 6, with about 4% larger output. */
 const LEVEL = 4
+const BATCH_BYTES = 128 * 1024
 
 /** Pulls `entries` on demand. Throws their errors or `cancelled`, leaving the output incomplete. */
 export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
@@ -28,13 +29,28 @@ export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: 
   }
 }
 
+/** Each piece costs a trip to zlib's thread, which takes longer than compressing a message. */
+async function* inBatches(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let batch: Uint8Array[] = []
+  let bytes = 0
+  for await (const piece of pieces) {
+    batch.push(piece)
+    bytes += piece.length
+    if (bytes < BATCH_BYTES) continue
+    yield batch.length === 1 ? piece : Buffer.concat(batch)
+    batch = []
+    bytes = 0
+  }
+  if (bytes > 0) yield Buffer.concat(batch)
+}
+
 /** `entries` is missing from yazl's published types. */
 type Zip = ZipFile & { entries: unknown[] }
 
 async function addEntries(zip: Zip, entries: AsyncIterable<ArchiveEntry>, signal: AbortSignal): Promise<void> {
   const written: unknown[] = []
   for await (const { path, time, compress, size = 0, content } of entries) {
-    const source = Readable.from(content, { objectMode: false, signal })
+    const source = Readable.from(inBatches(content), { objectMode: false, signal })
     const options = {
       mtime: new Date(time),
       mode: 0o100644,
