@@ -3,8 +3,9 @@ import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { exportOf } from '../kit/exports/share-samples.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
-import { circleOf, publish } from '../kit/social/feed.ts'
+import { circleOf, joinCircle, publish } from '../kit/social/feed.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
 
 const [ada, bo] = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' })])
@@ -112,6 +113,18 @@ it('finds neither the post nor the circle for another account on the node', asyn
     other.call('export.count-circle', { circle }),
   ]
   await Promise.all(attempts.map((attempt) => expect(attempt).rejects.toMatchObject({ code: 'not-found' })))
+})
+
+it('fetches the replies that were written before a member joined', async () => {
+  await using cy = await socialNode({ handle: 'cy' })
+  const late = await circleOf(ada, 'Late', [], true)
+  const posts = [await publish(ada, 'One', { circles: [late] }), await publish(ada, 'Two', { circles: [late] })]
+  for (const [n, id] of posts.entries()) await ada.call('feed.reply', { id, text: `Earlier reply ${n}` })
+  await joinCircle(ada, late, cy)
+  const exported = async () => Object.values(await filesOf(cy.client().download('export.circle', { circle: late }))).join()
+  // An export waits only a second for each thread.
+  await expect.poll(() => markdownOf(cy, posts[0]), longPoll).toContain('Earlier reply 0')
+  await expect.poll(exported, longPoll).toContain('Earlier reply 1')
 })
 
 it('leaves out and counts the posts of someone who is blocked', async () => {

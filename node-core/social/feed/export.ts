@@ -8,6 +8,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
+import type { Posts } from './posts.ts'
 import { loggedResponses } from './responses.ts'
 import { isClosed, isExpired } from './rules.ts'
 import { lists, loggedPosts, type TimelineEntry } from './timeline.ts'
@@ -36,7 +37,9 @@ export interface PostExports {
 export function createPostExports(
   { context: { clock, records }, sharing, people, timeline }: FeedDeps,
   views: Views,
-  requireSavable: (account: Did, id: string) => Promise<TimelineEntry>,
+  posts: Pick<Posts, 'require'>,
+  /** Asks the author for missing replies, as opening the thread does. A late member has none until then. */
+  refreshThread: (account: Did, post: StoredPost) => Promise<void>,
 ): PostExports {
   async function exclusionOf(account: Did, post: StoredPost): Promise<keyof LeftOut | undefined> {
     if (post.author === account) return undefined
@@ -77,7 +80,9 @@ export function createPostExports(
     async one({ account, scope }, id) {
       const stored = await timeline.find(account, id)
       if (!stored || isClosed(stored, await closedPosts(scope))) throw new VivimError('not-found', 'There is no such post.')
-      const entry = await requireSavable(account, id)
+      await refreshThread(account, (await posts.require(account, id, 'save')).post)
+      // The author of a reshared post may have forbidden saving since.
+      const entry = await posts.require(account, id, 'save')
       if (await exclusionOf(account, entry.post)) throw new VivimError('forbidden', 'A post with a view limit cannot be saved.')
       return (await read(account, entry)).post
     },
@@ -85,7 +90,11 @@ export function createPostExports(
       for await (const entry of entriesOf(account, circle)) {
         if (isClosed(entry.post, await closedPosts(scope))) continue
         const leftOut = await exclusionOf(account, entry.post)
-        yield leftOut ? { leftOut } : { read: () => read(account, entry) }
+        const readPost = async (): Promise<PostWithFiles> => {
+          if (circle !== undefined) await refreshThread(account, entry.post)
+          return await read(account, entry)
+        }
+        yield leftOut ? { leftOut } : { read: readPost }
       }
     },
     async responses({ account, scope }) {

@@ -34,7 +34,7 @@ import { groupOf, isClosed, refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
-import { lists, type TimelineEntry } from './timeline.ts'
+import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
 import { createUnread, newsSince } from './unread.ts'
 import { createViews } from './views.ts'
@@ -101,13 +101,6 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     pulls.set(key, pulled)
     if (await delivery.seemsOffline(account, post.author)) return
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
-  }
-
-  /** The author of a reshared post may have forbidden saving since, so that post is fetched again. */
-  async function requireSavable(account: Did, id: string): Promise<TimelineEntry> {
-    const { post, via } = await posts.require(account, id, 'save')
-    if (via?.length) await refreshThread(account, post)
-    return await posts.require(account, id, 'save')
   }
 
   sharing.onPost(async (account, post) => {
@@ -184,7 +177,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     ofProject: async ({ account, scope }, project, page) =>
       await views.list(account, { ...page, project, circle: project.circle, closed: await closedPosts(scope) }),
     countUnread,
-    exports: createPostExports(deps, views, requireSavable),
+    exports: createPostExports(deps, views, posts, refreshThread),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)
       await responses.forgetAuthor(account, actor)
@@ -322,9 +315,11 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       'feed.reshare': ifOpen(toggle('reshare', true)),
       'feed.unreshare': ifOpen(toggle('reshare', false)),
       'feed.save': ifOpen(({ id }, { account }) =>
-        exclusive(`save ${account} ${id}`, async () => ({
-          id: await savePost(deps, account, (await requireSavable(account, id)).post),
-        })),
+        exclusive(`save ${account} ${id}`, async () => {
+          const { post, via } = await posts.require(account, id, 'save')
+          if (via?.length) await refreshThread(account, post)
+          return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
+        }),
       ),
       'feed.remove-copy': ifOpen(async ({ id }, { account }) => {
         if (!(await posts.removeCopy(account, id))) throw new VivimError('not-found', 'There is no such post.')
