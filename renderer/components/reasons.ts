@@ -3,6 +3,7 @@ import type { MessageId } from '../messages/shape.ts'
 /** The translations of the node's English reasons. `tests/meta/reasons.test.ts` checks that the node still gives each one. */
 export const reasons: Readonly<Record<string, MessageId>> = {
   'path: must be absolute.': 'reason.path',
+  'The post already has this part, or you left it out of the post.': 'updates.part.known',
   'paths: must be absolute.': 'reason.path',
   'folder: must be an absolute path.': 'reason.path',
   'path: its folder does not exist.': 'reason.no-folder',

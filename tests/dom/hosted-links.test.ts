@@ -276,6 +276,7 @@ it('makes a new hosted link when new messages are added to a share', async () =>
   const { id, link } = await grownSinceLink()
   await openApp(ada, `/shares/${id}`)
   await press('Add 2 new messages')
+  await shows(/The link at \S+ ends/)
   await press('Add 2 new messages', await screen.findByRole('dialog'))
   await expect.poll(async () => (await ada.call('shares.get', { share: id })).link, { timeout: 20_000 }).not.toBe(link)
   await shows('The link is copied.')

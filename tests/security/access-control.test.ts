@@ -94,6 +94,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'shares.restored-links': 'admin',
   'shares.keep-links': 'admin',
   'shares.preview-update': 'share',
+  'shares.source-version': 'share',
   'shares.update': 'share',
   'shares.follow': 'share',
   'shares.unfollow': 'share',

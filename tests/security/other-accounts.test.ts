@@ -36,7 +36,7 @@ const otherFields = new Set(
   `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
   restore backupKey lacks marker remote assistants
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
-  headings accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
+  headings add newMessages accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
   approve number messages retoldBy meaning tailnet level use cards known with highlight quotePassage backup total
   author approved muted notices phone assistant document ask

@@ -45,6 +45,7 @@ import { tlsCommands } from './server/tls.ts'
 import { tunnelCommands } from './server/tunnel.ts'
 import { updateCommands } from './server/update.ts'
 import { circleCommands } from './social/circles.ts'
+import { consentCommands } from './social/consent.ts'
 import { deliveryCommands } from './social/delivery.ts'
 import { domainCommands } from './social/domains.ts'
 import { feedCommands } from './social/feed.ts'
@@ -65,7 +66,10 @@ export const topics: readonly Topic[] = [
     title: 'Start here',
     commands: [setupCommand, ...backgroundCommands, serveCommand, importCommand, searchCommand, ...everyday],
   },
-  { title: 'Shares and posts', commands: others([...shareCommands, ...linkCommands, ...feedCommands, ...modelCommands]) },
+  {
+    title: 'Shares and posts',
+    commands: others([...shareCommands, ...consentCommands, ...linkCommands, ...feedCommands, ...modelCommands]),
+  },
   {
     title: 'Friends, circles and messages',
     commands: [...others(inviteCommands), ...peopleCommands, ...circleCommands, ...messageCommands],

@@ -184,7 +184,7 @@ export async function saveShare(
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
   // An existing share of a private conversation can be narrowed, but reaches nobody new. An update is checked again, because preparing it takes a while.
   if (old.draft || hasInvite || taken || !isWithin(policy, old.policy))
-    await requireShareable(deps.library, call, old.snapshot?.source.items)
+    await requireShareable(deps.library, call, (taken ?? old).snapshot?.source.items)
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
   // The epoch decides which new members get the share.
   if (!draft) await deps.delivery.sendGate.settled(account, policy.circles, { isUserWaiting: true })

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Redaction, SharePreview } from '../../contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { Did, MessageId } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import { chosenRange, highlightIn } from '../../contract/social/highlight.ts'
 import type { PostContent } from '../../contract/social/post.ts'
@@ -28,6 +28,7 @@ import { chooseVersions } from './content/versions.ts'
 import type { SharingDeps } from './deps.ts'
 import { type OpenPackage, readBlob } from './packages.ts'
 import { type Snapshot, type StoredShare, shares } from './store.ts'
+import { closedSourcesOf } from './withheld.ts'
 import { hidesPersonal } from './words.ts'
 
 /** The fields to store. How long to wait for the name model is a choice for one request, and passages are stored in the content. */
@@ -80,6 +81,14 @@ export async function privateQuoteOf(deps: SharingDeps, account: Did, id: string
     : { circles: post?.circle ? [post.circle.id] : [], people: post ? [post.author] : [] }
 }
 
+interface PrepareOptions {
+  textsOnly?: boolean
+  keepsTitle?: boolean
+  isPreviewed?: boolean
+  /** Selects nothing that follows these messages. */
+  until?: readonly MessageId[] | undefined
+}
+
 /**
  * Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again.
  * With `keepsTitle`, even that ignores a new title of the conversation. A share from before 0.8.0 gains sources and kinds only `isPreviewed`.
@@ -89,7 +98,7 @@ export async function prepare(
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-  { textsOnly = false, keepsTitle = false, isPreviewed = false } = {},
+  { textsOnly = false, keepsTitle = false, isPreviewed = false, until }: PrepareOptions = {},
 ): Promise<
   Composed &
     Pick<Snapshot, 'source' | 'selection'> &
@@ -99,6 +108,8 @@ export async function prepare(
     > & {
       /** Set if the content was selected from the conversation as it is now. */
       version?: string | undefined
+      /** For each unit that the user has edited: its text before the first edit. */
+      originals?: ReadonlyMap<string, string>
     }
 > {
   const source = { ...old?.source, ...definedFields(given) }
@@ -111,8 +122,8 @@ export async function prepare(
   const after = old?.selection.pastEnd ? old.selection.end : undefined
   await deps.repairSessions(call.account, source.items)
   // Read first, so that a change during the selection outdates it.
-  const version = pinned ? undefined : await versionOfSource(deps, call, source).catch(ignoreErrors('not-found'))
-  const selected = await selectUnits(deps.library, call, source, after)
+  const version = pinned || until ? undefined : await versionOfSource(deps, call, source).catch(ignoreErrors('not-found'))
+  const selected = await selectUnits(deps.library, call, source, after, until ?? pinned?.lasts)
   const notUnderstood = await notUnderstoodIn(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
@@ -153,18 +164,22 @@ export async function prepare(
     },
     source,
   )
+  const originals = new Map(selected.edits.map(({ target, edits }) => [target ?? '', edits?.original ?? '']))
   const attached = composed.content.attachments.length
   const count = new Set(shared.flatMap(({ id, file }) => (file || drafts.has(id) ? [] : id))).size + attached
   return {
     ...composed,
     version,
+    originals,
     selection: {
       count: units.length,
       hash,
       title,
       ...(withSteps && { steps }),
-      end: pinned?.end ?? selected.end,
+      end: (until ? old?.selection : pinned)?.end ?? selected.end,
       pastEnd: (after && selected.end === after) || undefined,
+      lasts: pinned ? pinned.lasts : selected.lasts,
+      edited: units.flatMap(({ id }) => (originals.has(id) ? id : [])),
       notUnderstood: pinned ? pinned.notUnderstood : countNotUnderstood(notUnderstood) || undefined,
       asShown: isAsShown || undefined,
     },
@@ -213,7 +228,15 @@ async function stillHiding(
   return revealed.length > 0 ? { ...given, redact: withRevealed({ ...old.source, ...definedFields(given) }, revealed) } : given
 }
 
-/** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
+/** Errors: `private-conversation` and `not-found`. Nothing is read again for such a post, not even from its other conversations. */
+export async function requireOpenSources(deps: SharingDeps, account: Did, share: StoredShare): Promise<void> {
+  const { hasPrivate, hasDeleted } = await closedSourcesOf(deps, account, share)
+  if (hasPrivate) throw new VivimError('private-conversation')
+  if (hasDeleted)
+    throw new VivimError('not-found', 'A conversation of this post was deleted. You can only hide more of the post.')
+}
+
+/** Like `prepare`. If a conversation has changed, is private or is gone, an edit of the text works on the content that was shared. */
 export async function prepareEdit(
   deps: SharingDeps,
   open: OpenPackage,
@@ -224,6 +247,7 @@ export async function prepareEdit(
 ): ReturnType<typeof prepare> {
   const old = share?.snapshot
   try {
+    if (share && !share.draft) await requireOpenSources(deps, call.account, share)
     const source = old && !isPreviewed ? await stillHiding(deps, open, call, given, share.id, old) : given
     return await prepare(deps, call, source, old, { isPreviewed })
   } catch (error) {

@@ -1,6 +1,6 @@
 /** The shape of a share's record. */
 import { z } from 'zod'
-import { blobId, count, did, messageId, time } from '../../contract/api/fields.ts'
+import { blobId, count, did, messageId, time, unitId } from '../../contract/api/fields.ts'
 import { stakeholderReason } from '../../contract/api/social/share-preview.ts'
 import { shareSource } from '../../contract/api/social/shares.ts'
 import { actorId } from '../../contract/social/person.ts'
@@ -31,6 +31,10 @@ const snapshot = z.object({
     end: messageId.optional(),
     /** Set by the first update: the messages after `end` are shared too. */
     pastEnd: z.boolean().optional(),
+    /** The last shared message of each conversation that can grow. Absent in a share of a release up to 0.9.0. */
+    lasts: z.array(messageId).optional(),
+    /** The units that are shared as the user had edited them. Absent like `lasts`. */
+    edited: z.array(unitId).optional(),
     /** How much the importer had not understood when the user last saw a preview. */
     notUnderstood: count.optional(),
     /** Absent in a share from before 0.8.0, which has every version of a document and no sources until an edit is previewed. */

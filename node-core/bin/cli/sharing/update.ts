@@ -1,38 +1,84 @@
 /** Previews and sends an update of a share, and describes following. */
 
-import type { Following, PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
+import {
+  type Following,
+  isUpToDate,
+  type PauseReason,
+  type UpdateChoices,
+  type UpdatePreview,
+} from '../../../contract/api/social/share-updates.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { oneLine, pluralize, truncate } from '../format.ts'
+import { parseTarget } from '../values/ids.ts'
 import { agrees } from './confirm.ts'
 import { warnOfNewLink } from './link.ts'
 import { ifAny, type ShareValues } from './options.ts'
 import { previewLines, warningLines } from './preview.ts'
 
 export type UpdateValues = Pick<ShareValues, 'redact' | 'keep' | 'accept' | 'yes'> &
-  Partial<Pick<ShareValues, 'hide-personal' | 'skip-name-model'>> & { replace?: boolean }
+  Partial<Pick<ShareValues, 'hide-personal' | 'skip-name-model'>> & {
+    replace?: boolean
+    'no-new-messages'?: boolean
+    add?: readonly string[]
+    heading?: readonly string[]
+  }
 
-export const choicesOf = ({ redact, keep, accept, ...values }: UpdateValues): UpdateChoices => ({
+function partsOf({ add = [], heading = [] }: Pick<UpdateValues, 'add' | 'heading'>): UpdateChoices['add'] {
+  if (heading.length > 0 && heading.length !== add.length)
+    throw new VivimError('bad-request', 'Give one --heading for each --add.')
+  return ifAny(add.map((id, at) => ({ items: [parseTarget(id)], text: heading[at] ?? '' })))
+}
+
+const choicesOf = ({ redact, keep, accept, ...values }: UpdateValues): UpdateChoices => ({
+  add: partsOf(values),
   hidePersonal: values['hide-personal'] || undefined,
   nameModel: values['skip-name-model'] ? 'skip' : undefined,
+  newMessages: values['no-new-messages'] ? false : undefined,
   redact: ifAny(redact),
   keep: ifAny(keep),
   accept: ifAny(accept),
 })
-const isEmpty = ({ turns, removed, notUnderstood }: UpdatePreview): boolean => turns + removed.length === 0 && !notUnderstood
+
+export const nothingToSend = (values: UpdateValues): string =>
+  values['no-new-messages'] ? 'There is no correction to send.' : 'The share is up to date.'
 
 export function updateLines(preview: UpdatePreview): string[] {
-  if (isEmpty(preview)) return ['The share is up to date.']
-  const { removed, messages, turns } = preview
+  const { content, corrections, messages, turns } = preview
+  const removed = preview.removed.filter((_, at) => !corrections.some((one) => one.removed === at))
   return [
     ...previewLines({ ...preview, omitted: 0, parts: { shared: 0, total: 0 } }),
+    ...corrections.flatMap((one) => [
+      'Corrects:',
+      `- ${oneLine(preview.removed[one.removed]?.text ?? '')}`,
+      `+ ${oneLine(content.units[one.added]?.text ?? '')}`,
+    ]),
+    ...(corrections.length > 0 ? ['Replies to the corrected text stay, without their quotation.'] : []),
     ...(turns > 0 ? [`Adds ${messages > 0 ? pluralize(messages, 'new message') : 'new steps'}.`] : []),
     ...(removed.length > 0 ? ['Removes text that was undone or changed:'] : []),
     ...removed.map(({ role, text }) => `  ${role}: ${truncate(oneLine(text), 100)}`),
   ]
+}
+
+/** Also says what sending the update would end. */
+export async function previewUpdate(
+  context: Context,
+  node: NodeClient,
+  share: string,
+  values: UpdateValues,
+): Promise<UpdatePreview> {
+  const { terminal, signal } = context
+  const preview = await node.call('shares.preview-update', { share, ...choicesOf(values), refresh: true }, signal)
+  if (isUpToDate(preview) || terminal.json) return preview
+  await warnOfNewLink(context, node, share)
+  if (preview.reasons.includes('consent')) {
+    const { rule } = await node.call('shares.get', { share }, signal)
+    terminal.say(`Consent is asked again.${rule === 'author' ? '' : ' Until it is given, nobody else can read the post.'}`)
+  }
+  return preview
 }
 
 /** Returns the share and the numbers of turns and messages that were added. */
@@ -41,26 +87,27 @@ export async function updateShare(
   node: NodeClient,
   share: string,
   values: UpdateValues,
-): Promise<Share & { added: number; addedMessages: number; removed: number }> {
+): Promise<Share & { added: number; addedMessages: number; removed: number; corrected: number }> {
   const { terminal, signal } = context
   if (!values.yes && !terminal.interactive)
     throw new VivimError('bad-request', 'Check the update with --preview, then confirm with --yes.')
   const input = { share, ...choicesOf(values) }
-  const preview = await node.call('shares.preview-update', { ...input, refresh: true }, signal)
+  const preview = await previewUpdate(context, node, share, values)
   if (values.yes && preview.removed.length > 0 && !values.replace)
     throw new VivimError(
       'conflict',
-      'Some of the shared text was undone or changed. See --preview, and add --replace to remove it.',
+      'Some of the shared text was undone or changed. See --preview, and add --replace to replace it.',
     )
-  if (!isEmpty(preview)) await warnOfNewLink(context, node, share)
   if (values.yes) for (const line of warningLines(preview)) terminal.say(`Warning: ${line}`)
-  if (!values.yes && !isEmpty(preview)) {
+  if (!values.yes && !isUpToDate(preview)) {
     for (const line of updateLines(preview)) terminal.say(line)
     if (!(await agrees(context, 'Recipients can keep what they read. Update the share?')))
       throw new VivimError('cancelled', 'Nothing was changed.')
   }
   const updated = await node.call('shares.update', { ...input, digest: preview.digest, replace: true }, signal)
-  return { ...updated, added: preview.turns, addedMessages: preview.messages, removed: preview.removedTurns }
+  const corrected = preview.corrections.length
+  const removed = preview.removed.length > corrected ? preview.removedTurns : 0
+  return { ...updated, added: preview.turns, addedMessages: preview.messages, removed, corrected }
 }
 
 /** Before a conversation is shared again: the earlier share that the user wants to update instead. Scripts only get a hint. */

@@ -1,12 +1,10 @@
-/** `vivim share` and `vivim consent`. */
+/** `vivim share`. */
 
 import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
-import type { Following } from '../../../contract/api/social/share-updates.ts'
+import { type Following, isUpToDate } from '../../../contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
-import type { ConsentAnswer } from '../../../contract/social/policy.ts'
-import { textOf } from '../../../contract/social/post.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize, truncate } from '../../cli/format.ts'
@@ -20,15 +18,16 @@ import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceO
 import { previewLines } from '../../cli/sharing/preview.ts'
 import { describeNotTold, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import {
-  choicesOf,
   chooseEarlierShare,
   describeFollowing,
+  nothingToSend,
+  previewUpdate,
   startFollowing,
   type UpdateValues,
   updateLines,
   updateShare,
 } from '../../cli/sharing/update.ts'
-import { describeDelivery, indented, nameOf, namesOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { describeDelivery, nameOf, namesOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
 import { oneOf, textUpTo } from '../../cli/values/validators.ts'
 import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
@@ -174,16 +173,18 @@ function update(context: Context, share: string, values: UpdateValues & Partial<
   if (values.preview)
     return printResult(
       context,
-      (node, signal) => node.call('shares.preview-update', { share, ...choicesOf(values), refresh: true }, signal),
-      updateLines,
+      (node) => previewUpdate(context, node, share, values),
+      (preview) => (isUpToDate(preview) ? nothingToSend(values) : updateLines(preview)),
     )
   return printResult(
     context,
     async (node) => withFollowing(context, node, await updateShare(context, node, share, values), values),
-    ({ added, addedMessages, removed, ...updated }) => [
+    ({ added, addedMessages, removed, corrected, ...updated }) => [
       ...followedLines(updated),
       ...(added > 0 ? [`Added ${addedMessages > 0 ? pluralize(addedMessages, 'message') : 'new steps'}.`] : []),
-      ...(removed > 0 ? ['Removed text that was undone or changed.'] : added > 0 ? [] : ['The share is up to date.']),
+      ...(corrected > 0 ? [`Sent ${pluralize(corrected, 'correction')}.`] : []),
+      ...(removed > 0 ? ['Removed text that was undone or changed.'] : []),
+      ...(added + corrected + removed === 0 ? [nothingToSend(values)] : []),
     ],
   )
 }
@@ -196,22 +197,6 @@ async function lastSession({ connect, config, signal, terminal }: Context, words
   if (!terminal.json) for (const warning of warnings) terminal.say(oneLine(warning))
   return id
 }
-
-const answerCommand = (verb: string, answer: ConsentAnswer, summary: string): Command =>
-  command({
-    name: `consent ${verb}`,
-    summary,
-    words: 'ID',
-    least: 1,
-    options: {},
-    examples: [[`consent ${verb} ID`, 'with an id from “vivim consent list”']],
-    run: ({ words: [share = ''], context }) =>
-      printResult(
-        context,
-        (node, signal) => node.call('consents.answer', { share, answer }, signal),
-        () => 'Done.',
-      ),
-  })
 
 export const shareCommands: readonly Command[] = [
   command({
@@ -249,7 +234,7 @@ export const shareCommands: readonly Command[] = [
   }),
   command({
     name: 'share update',
-    summary: 'adds a conversation’s new messages to the post that shares it',
+    summary: 'sends your corrections, new messages or another part to a post',
     words: 'ID',
     least: 1,
     options: {
@@ -258,11 +243,23 @@ export const shareCommands: readonly Command[] = [
       accept: shareOptions.accept,
       'hide-personal': shareOptions['hide-personal'],
       'skip-name-model': shareOptions['skip-name-model'],
-      replace: { type: 'boolean', summary: 'with --yes, also removes messages that were undone or changed' },
+      replace: { type: 'boolean', summary: 'with --yes, also sends corrections and removes undone messages' },
+      'no-new-messages': { type: 'boolean', summary: 'sends only your corrections' },
+      add: {
+        type: 'string',
+        multiple: true,
+        value: 'ID',
+        takes: textUpTo(100),
+        summary: 'adds a conversation, message or unit as a part',
+      },
+      heading: { ...shareOptions.heading, summary: 'the heading of each added part' },
       preview: shareOptions.preview,
       yes: shareOptions.yes,
     },
-    examples: [['share update ID', 'shows what is new and asks']],
+    examples: [
+      ['share update ID', 'shows what is new or corrected, and asks'],
+      ['share update ID --add ANSWER --heading Osmosis', 'adds a part'],
+    ],
     run: async ({ words: [share = ''], values, context }) => update(context, share, values),
   }),
   command({
@@ -395,24 +392,4 @@ export const shareCommands: readonly Command[] = [
         ],
       ),
   }),
-  command({
-    name: 'consent list',
-    summary: 'lists shares that ask for your consent',
-    options: pageOptions,
-    examples: [['consent list', 'with their text']],
-    run: ({ values, context }) =>
-      printResult(
-        context,
-        (node, signal) => readPages(values, (page) => node.call('consents.list', page, signal)),
-        pageLines('No requests.', ({ id, author, answer, audience, content, highlight, truncated }) => [
-          `${id}  ${nameOf(author)}  ${audience.public ? 'public' : audience.link ? 'link' : 'private'}  ${answer ?? 'not answered'}`,
-          ...(highlight ? [`  Highlight: ${oneLine(highlight.text)}`] : []),
-          ...indented(textOf(content)),
-          ...(truncated ? ['This is an excerpt. Read all of it under Notifications in the app.'] : []),
-        ]),
-      ),
-  }),
-  answerCommand('give', 'granted', 'consents to a share'),
-  answerCommand('object', 'objected', 'objects to a share'),
-  answerCommand('withdraw', 'withdrawn', 'withdraws your consent'),
 ]

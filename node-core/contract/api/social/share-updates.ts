@@ -1,10 +1,12 @@
-/** Keeps a share up with its conversation. */
+/** Keeps a share up with its conversations: new messages, corrections and further parts. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { postId, postUnit } from '../../social/post.ts'
-import { count, nothing, pageOf, time } from '../fields.ts'
+import { count, nothing, pageOf, time, unitId } from '../fields.ts'
 import { sharePreview } from './share-preview.ts'
-import { share, shareSource } from './shares.ts'
+import { MAX_PARTS, partHeading, share, shareSource } from './shares.ts'
+
+export const PART_KNOWN = 'The post already has this part, or you left it out of the post.'
 
 const pauseReason = z
   .enum(['redaction', 'uncertain', 'file', 'changed', 'consent', 'audience', 'not-understood'])
@@ -39,14 +41,21 @@ export type Following = z.output<typeof following>
 
 const updatePreview = sharePreview
   .extend({
-    turns: count.describe('The turns that `content` begins or continues.'),
+    turns: count.describe('The turns that `content` begins or continues, apart from corrections.'),
     messages: count.describe('The messages that it begins or continues.'),
     removed: z.array(postUnit).describe('Shared units that the conversation no longer has, or has with other text.'),
     removedTurns: count,
+    corrections: z
+      .array(z.object({ unit: unitId, removed: count, added: count }))
+      .describe('For each shared unit that the user’s edit changes: its index in `removed`, and its new one in `content.units`.'),
     reasons: z.array(pauseReason).describe('Why this update would not be sent automatically.'),
   })
   .meta({ id: 'ShareUpdatePreview' })
 export type UpdatePreview = z.output<typeof updatePreview>
+
+/** Whether the update would change nothing. */
+export const isUpToDate = ({ content, removed, reasons }: Pick<UpdatePreview, 'content' | 'removed' | 'reasons'>): boolean =>
+  content.units.length + removed.length === 0 && !reasons.includes('not-understood')
 
 const one = z.strictObject({ share: postId })
 const choices = one.extend({
@@ -61,6 +70,8 @@ const choices = one.extend({
     hideSecrets: true,
     nameModel: true,
   }).shape,
+  newMessages: z.boolean().optional().describe('False sends only corrections, and leaves new messages for a later update.'),
+  add: z.array(partHeading).min(1).max(MAX_PARTS).optional().describe('Parts to append. New messages are then left for later.'),
   refresh: z.boolean().optional().describe('First imports the agent’s session again, if it is on this computer.'),
 })
 export type UpdateChoices = Omit<z.output<typeof choices>, 'share' | 'refresh'>
@@ -70,16 +81,26 @@ export const shareUpdates = defineMethods({
   'shares.preview-update': {
     ...method,
     http: 'POST /api/v1/shares/{share}/update/preview',
-    summary: 'Returns what a share’s conversation has gained and lost since. Content, finds and files are only the new ones.',
+    summary: 'Returns what a share’s conversations have gained and lost since. Content, finds and files are only the new ones.',
     reads: 'library',
     input: choices,
     output: updatePreview,
     errors: ['not-found', 'conflict', 'too-large'],
   },
+  'shares.source-version': {
+    ...method,
+    http: 'GET /api/v1/shares/{share}/source-version',
+    shows: ['library', 'named post', 'account', 'person'],
+    summary: 'Returns a value that changes with the share, its conversations and their edits. It is cheaper than a preview.',
+    reads: 'library',
+    input: one,
+    output: z.object({ version: z.string() }),
+    errors: ['not-found', 'conflict'],
+  },
   'shares.update': {
     ...method,
     http: 'POST /api/v1/shares/{share}/update',
-    summary: 'Adds the conversation’s new turns to the same post. The lists add to the share’s earlier ones.',
+    summary: 'Sends corrections, new turns or further parts to the same post. The lists add to the share’s earlier ones.',
     reads: 'library',
     input: choices.extend({
       digest: sharePreview.shape.digest.optional(),

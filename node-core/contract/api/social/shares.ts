@@ -48,7 +48,7 @@ export type RememberedName = z.output<typeof rememberedName>
 /** The most parts with a heading in one share. */
 export const MAX_PARTS = 100
 export const MAX_HEADING_LENGTH = 200
-const partHeading = z.strictObject({
+export const partHeading = z.strictObject({
   items: z.array(targetId).min(1).max(MAX_ITEMS).describe('The part: those of the share’s `items` that the heading stands over.'),
   text: z.string().max(MAX_HEADING_LENGTH).describe('Plain text. Empty: the part has only its number.'),
   from: messageId.optional().describe('The prompt that `text` repeats. If `omit` names any of it, only the number is sent.'),
@@ -216,7 +216,7 @@ export const share = z
     summary: z.string(),
     created: time,
     updated: time.nullable(),
-    conversation: conversationId.optional().describe('Present if the share is of one conversation, and so can be updated.'),
+    conversation: conversationId.optional().describe('Present if the share is of one conversation, and so can follow it.'),
     picked: z.boolean().optional().describe('True if it began with picked messages. Updates add what came after the sharing.'),
     turns: count.optional(),
     messages: count.optional(),

@@ -142,6 +142,8 @@ export interface Selection {
   title: string | undefined
   /** For picked messages of one conversation: the message after which nothing was offered for picking. */
   end: MessageId | undefined
+  /** The last message that was read of each conversation whose new messages would be selected too. */
+  lasts: MessageId[]
 }
 
 /** Error: `private-conversation`. */
@@ -152,17 +154,22 @@ export async function requireShareable(library: LibraryReads, call: AccountCall,
   }
 }
 
-/** `after` adds what follows that message to picked messages of its conversation. Errors: `not-found`, `private-conversation`, `too-large`. */
+/**
+ * `after` adds what follows that message to picked messages of its conversation. A conversation that has a message in `until`
+ * is read on that message's branch, and only up to it. Errors: `not-found`, `private-conversation`, `too-large`.
+ */
 export async function selectUnits(
   library: LibraryReads,
   call: AccountCall,
   { items = [], omit, leaf, include = [], toolOutput }: ShareSource,
   after?: MessageId,
+  until: readonly MessageId[] = [],
 ): Promise<Selection> {
   await requireShareable(library, call, items)
   const chosen = new Map<string, Unit>()
   const messageIds = new Set<MessageId>()
   const takenBack = new Set<string>()
+  const lasts = new Map<ConversationId, MessageId>()
   const leafIn = (conversation: ConversationId): MessageId | undefined => (leaf?.startsWith(conversation) ? leaf : undefined)
   const describe = async (conversation: ConversationId) => decoded(await library['conversations.get']({ conversation }, call))
   let omitted = 0
@@ -178,12 +185,14 @@ export async function selectUnits(
   const getUnit = async (id: string): Promise<Unit> => decoded(await library['units.get']({ unit: id as UnitId }, call))
 
   async function addPath(conversation: ConversationId, message: MessageId | undefined, last?: MessageId): Promise<void> {
+    const stop = message ?? until.find((id) => id.startsWith(conversation))
     const path = {
       conversation,
       limit: 200,
       start: message ?? last,
-      leaf: message ?? last ?? leafIn(conversation),
+      leaf: stop ?? last ?? leafIn(conversation),
     }
+    if (last) lasts.set(conversation, last)
     const source = sources.get(conversation) ?? (await describe(conversation)).source
     sources.set(conversation, source)
     if (!message && !include.includes('hidden') && source === 'codex')
@@ -193,7 +202,8 @@ export async function selectUnits(
     /** The ids of calls by their provider's id. A result without one belongs to the latest call. */
     const callIds = new Map<string | undefined, string>()
     for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
-      if (message && one.message !== message) return
+      if (stop && one.message !== stop && (message || lasts.get(conversation) === stop)) return
+      if (!message) lasts.set(conversation, one.message)
       if (one.message === last) continue
       messageIds.add(one.message)
       if (head?.message !== one.message) head = one
@@ -305,5 +315,6 @@ export async function selectUnits(
     total,
     title,
     end,
+    lasts: [...lasts.values()],
   }
 }

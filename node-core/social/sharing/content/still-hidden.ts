@@ -4,7 +4,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { PostContent } from '../../../contract/social/post.ts'
 import { compareUnits, revealedBy, revealedIn } from '../updates/compare.ts'
 
-interface Version {
+export interface Version {
   content: PostContent
   /** One for each of `content.attachments`. */
   files: readonly Uint8Array[]

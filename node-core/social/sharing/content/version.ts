@@ -6,20 +6,20 @@ import { CREDENTIAL_RULES } from '../../../text/found-credentials.ts'
 import type { SharingDeps } from '../deps.ts'
 import { knownNames } from '../known-names.ts'
 import { wordsOf } from '../words.ts'
-import { type AccountCall, pages } from './select.ts'
+import { type AccountCall, conversationOf, pages } from './select.ts'
 
-/** Undefined unless the source is one conversation. It holds only on this node. Error: `not-found`. */
-export async function versionOfSource(deps: SharingDeps, call: AccountCall, source: ShareSource): Promise<string | undefined> {
-  const [target, ...others] = new Set(source.items?.map((item) => item.slice(0, 26) as ConversationId))
-  if (!target || others.length > 0) return undefined
+/** Changes with a conversation's messages and with the user's edits of them. It holds only on this node. Error: `not-found`. */
+export async function versionOfText(deps: SharingDeps, call: AccountCall, target: ConversationId): Promise<string> {
   const { version } = await deps.conversationOf(call, target)
   const notes = await Array.fromAsync(pages((cursor) => deps.library['notes.list']({ target, cursor, limit: 200 }, call)))
+  return scopedId('text', `${version}`, JSON.stringify(notes.filter(({ edits }) => edits)))
+}
+
+/** Undefined for a source without conversations. Error: `not-found`. */
+export async function versionOfSource(deps: SharingDeps, call: AccountCall, source: ShareSource): Promise<string | undefined> {
+  const versions: string[] = []
+  for (const target of new Set(source.items?.map(conversationOf))) versions.push(await versionOfText(deps, call, target))
+  if (versions.length === 0) return undefined
   const hidden = [await wordsOf(deps, call.account), source.hidePersonal && (await knownNames(deps, call.account))]
-  return scopedId(
-    'source',
-    `${version}`,
-    deps.context.config.version,
-    CREDENTIAL_RULES,
-    JSON.stringify([hidden, notes.filter(({ edits }) => edits)]),
-  )
+  return scopedId('source', deps.context.config.version, CREDENTIAL_RULES, JSON.stringify([hidden, versions]))
 }

@@ -4,7 +4,7 @@ import { MAX_PHRASE_LENGTH } from '../../../contract/api/social/shares.ts'
 import { type PostUnit, postUnit } from '../../../contract/social/post.ts'
 
 /** Beyond this many differing units, everything after the first difference counts as replaced. */
-const MAX_EDIT_LENGTH = 500
+export const MAX_EDIT_LENGTH = 500
 
 export interface Difference {
   added: PostUnit[]
@@ -14,7 +14,7 @@ export interface Difference {
 }
 
 const unitKeys = postUnit.keyof().options
-const isSame = (a: PostUnit, b: PostUnit | undefined): boolean => !!b && unitKeys.every((key) => a[key] === b[key])
+export const isSame = (a: PostUnit, b: PostUnit | undefined): boolean => !!b && unitKeys.every((key) => a[key] === b[key])
 /** An answer that was captured while it was written, or a block that gained its closing blank line. */
 const isContinuedBy = (a: PostUnit, b: PostUnit | undefined): boolean =>
   a.role === b?.role && a.kind === b.kind && a.attachment === b.attachment && b.text.startsWith(a.text)

@@ -10,12 +10,13 @@ import { type Following, followingState } from '../../../contract/api/social/sha
 import { DAY } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
-import { decoded, Encoded } from '../../../contract/method.ts'
+import { decoded } from '../../../contract/method.ts'
 import { everything } from '../../../contract/owner-scope.ts'
 import type { SessionSource, SessionState } from '../../../library/sessions/index.ts'
 import { createLocks } from '../../../util/lock.ts'
 import { loadAccess, stateOf } from '../access.ts'
 import { type AccountCall, requireShareable } from '../content/select.ts'
+import { versionOfText } from '../content/version.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
 import { conversationOf, type StoredShare, shares, titleOf } from '../store.ts'
@@ -126,8 +127,7 @@ export function createFollower(
     const conversation = snapshot && conversationOf(snapshot)
     if (!state || !access || !snapshot || !conversation) return await note(account, id, 'delete')
     await requireShareable(library, call, [conversation])
-    const page = await library['conversations.units']({ conversation, limit: 1 }, call)
-    const version = page instanceof Encoded ? page.etag : `${page.leaf} ${page.total}`
+    const version = await versionOfText(deps, call, conversation)
     const shareVersion = JSON.stringify([snapshot.time, state.automatic, access.share.policy])
     if (watch.conversation === version && watch.share === shareVersion) return
     const update = await prepareUpdate(deps, open, call, access.share)
@@ -221,7 +221,9 @@ export function createFollower(
     stop: (account, id) => note(account, id, 'delete'),
     async start(call, share, automatic) {
       const { account } = call
-      const { snapshot, conversation } = updatable(share)
+      const snapshot = updatable(share)
+      const conversation = conversationOf(snapshot)
+      if (!conversation) throw new VivimError('conflict', 'Only a share of one conversation can follow it.')
       await requireShareable(library, call, [conversation])
       if (automatic && (share.policy.public || share.policy.link))
         throw new VivimError('conflict', 'Additions go automatically only to circles and people, never to the public or a link.')

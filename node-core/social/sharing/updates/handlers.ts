@@ -7,9 +7,13 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { closedPosts } from '../../../contract/scope.ts'
-import type { AccountCall } from '../content/select.ts'
+import { scopedId } from '../../../crypto/scoped-id.ts'
+import { findStakeholders } from '../audience.ts'
+import { type AccountCall, conversationOf } from '../content/select.ts'
+import { versionOfSource } from '../content/version.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
+import { requireOpenSources } from '../prepare.ts'
 import type { Publish } from '../publisher.ts'
 import { type StoredShare, shares } from '../store.ts'
 import { createFollower } from './following.ts'
@@ -35,7 +39,10 @@ export function createUpdates(
     await publish(account)
   }
   async function refreshSource(call: AccountCall, id: string): Promise<void> {
-    await (await follower.sessionOf(call, updatable(await find(call.account, id)).conversation))?.read(call.signal)
+    const share = await find(call.account, id)
+    await requireOpenSources(deps, call.account, share)
+    for (const conversation of new Set(updatable(share).source.items?.map(conversationOf)))
+      await (await follower.sessionOf(call, conversation))?.read(call.signal)
   }
 
   return {
@@ -50,7 +57,16 @@ export function createUpdates(
           const person = await deps.people.person(call.account, who)
           return { who: person.handle, reason, person, reachable: true }
         })
-        return { ...preview, stakeholders: await Promise.all(stakeholders) }
+        const mentioned = (await findStakeholders(deps, call.account, {}, preview.content)).filter(
+          ({ person }) => !share.stakeholders.some((one) => one.id === person?.id),
+        )
+        return { ...preview, stakeholders: [...(await Promise.all(stakeholders)), ...mentioned] }
+      },
+      async 'shares.source-version'({ share: id }, call) {
+        const share = await find(call.account, id)
+        const { digest, source } = updatable(share)
+        await requireOpenSources(deps, call.account, share)
+        return { version: scopedId('share', digest, JSON.stringify(source), (await versionOfSource(deps, call, source)) ?? '') }
       },
       async 'shares.update'({ share: id, refresh, digest, replace, ...choices }, call) {
         const { account } = call

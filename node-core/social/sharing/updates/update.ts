@@ -1,24 +1,29 @@
-/** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
+/** Brings a share up to date with its conversations. The whole text is checked again, because a secret can recur. */
 
 import { whyUnread } from '../../../contract/api/models.ts'
 import type { MarkedText, Redaction } from '../../../contract/api/social/share-preview.ts'
-import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
-import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import {
+  PART_KNOWN,
+  type PauseReason,
+  type UpdateChoices,
+  type UpdatePreview,
+} from '../../../contract/api/social/share-updates.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
-import type { ConversationId } from '../../../contract/ids.ts'
-import { decoded } from '../../../contract/method.ts'
+import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
-import { type AccountCall, requireShareable } from '../content/select.ts'
-import { revealedBetween, withRevealed } from '../content/still-hidden.ts'
+import type { AccountCall } from '../content/select.ts'
+import { type Version, withRevealed } from '../content/still-hidden.ts'
 import { versionOfSource } from '../content/version.ts'
 import type { SharingDeps } from '../deps.ts'
 import { saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
-import { fingerprintOf, prepare, wholeOf } from '../prepare.ts'
+import { fingerprintOf, prepare, requireOpenSources, wholeOf } from '../prepare.ts'
 import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
-import { compareUnits, STAND_IN } from './compare.ts'
+import { STAND_IN } from './compare.ts'
+import { differenceOf, type Edits, revealedByUpdate } from './corrections.ts'
+import { planUpdate } from './selection.ts'
 
 /** Recipients of a growing private post hold its package, so each update repeats only this much of its start. */
 const GROWING_EXCERPT_BYTES = 1500
@@ -31,40 +36,16 @@ export interface Update {
 }
 
 /** Error: `conflict` for a share that cannot be updated. */
-export function updatable(share: StoredShare): { snapshot: Snapshot; conversation: ConversationId } {
-  const { snapshot, draft } = share
+export function updatable({ snapshot, draft }: StoredShare): Snapshot {
   if (!snapshot) throw new VivimError('conflict', 'The share was revoked.')
   if (draft) throw new VivimError('conflict', 'The share is a draft. Send it first.')
-  const conversation = conversationOf(snapshot)
-  if (!conversation) throw new VivimError('conflict', 'Only a share of one conversation can be updated. Share this one again.')
-  return { snapshot, conversation }
+  if (!snapshot.source.items?.length)
+    throw new VivimError('conflict', 'The share is not made from conversations. Edit it instead.')
+  return snapshot
 }
 
-async function sourceOf(
-  { library }: SharingDeps,
-  call: AccountCall,
-  { source }: Snapshot,
-  conversation: ConversationId,
-  choices: UpdateChoices,
-): Promise<ShareSource> {
-  const endOf = async (leaf: ShareSource['leaf']) =>
-    decoded(await library['conversations.units']({ conversation, leaf, limit: 1 }, call)).leaf
-  // A share of the active branch stays on whichever is active, so that an undone turn is noticed.
-  const leaf = source.leaf && (await endOf(source.leaf)) !== (await endOf(undefined)) ? source.leaf : undefined
-  const lists = (['keep', 'accept', 'redact', 'omit', 'alt', 'versions'] as const).flatMap((name) =>
-    choices[name]?.length ? [[name, [...new Set([...(source[name] ?? []), ...choices[name]])]]] : [],
-  )
-  return {
-    ...source,
-    leaf,
-    hidePersonal: source.hidePersonal || choices.hidePersonal,
-    hideSecrets: source.hideSecrets || choices.hideSecrets,
-    ...Object.fromEntries(lists),
-  }
-}
-
-/** Whether `title` has text, apart from stand-ins, that `shared` lacks. */
-const revealsMore = (title = '', shared = ''): boolean => title.split(STAND_IN).some((part) => !shared.includes(part))
+/** Whether `text` has more, apart from stand-ins, than `shared`. */
+const revealsMore = (text = '', shared = ''): boolean => text.split(STAND_IN).some((part) => !shared.includes(part))
 
 /** The marks of the added units and their files, with the places that they have in an update's preview. */
 function markedIn({ content, marked = [] }: Pick<UpdatePreview, 'content' | 'marked'>, added: readonly PostUnit[]): MarkedText[] {
@@ -96,13 +77,13 @@ export async function previewIfUnchanged(
   call: AccountCall,
   share: StoredShare,
 ): Promise<Update['preview'] | undefined> {
-  const { source, digest, content } = updatable(share).snapshot
+  const { source, digest, content } = updatable(share)
+  await requireOpenSources(deps, call.account, share)
   const totals = await deps.unchanged.totals(call.account, share.id, {
     digest,
     version: await versionOfSource(deps, call, source),
   })
   if (!totals) return undefined
-  await requireShareable(deps.library, call, source.items)
   return {
     ...totals,
     content: { units: [], attachments: content.attachments, model: content.model },
@@ -115,11 +96,12 @@ export async function previewIfUnchanged(
     turns: 0,
     messages: 0,
     removedTurns: 0,
+    corrections: [],
     reasons: reasonsIn(standingReasons(share)),
   }
 }
 
-/** Errors: `conflict`, `not-found` if the conversation is gone, and `too-large`. */
+/** Errors: `conflict`, `not-found` if a conversation is gone, `private-conversation` and `too-large`. */
 export async function prepareUpdate(
   deps: SharingDeps,
   open: OpenPackage,
@@ -129,24 +111,24 @@ export async function prepareUpdate(
 ): Promise<Update> {
   const { account } = call
   const { id, policy } = share
-  const { snapshot: old, conversation } = updatable(share)
-  const source = await sourceOf(deps, call, old, conversation, choices)
-  const selection = { ...old.selection, pastEnd: true }
+  const old = updatable(share)
+  await requireOpenSources(deps, account, share)
+  const { source, selection, until } = await planUpdate(deps.library, call, old, choices)
   const prepareWith = (title: string | undefined): ReturnType<typeof prepare> =>
     prepare(
       deps,
       call,
       { ...source, title, nameModel: choices.nameModel },
       { ...old, source, selection },
-      { keepsTitle: true },
+      { keepsTitle: true, until },
     ).catch((error: unknown) => {
       if (!isVivimError(error, 'too-large')) throw error
       throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
     })
-  const hasTextFile = old.content.attachments.some(({ kind }) => kind === 'file')
-  const stored = hasTextFile
-    ? await open(account, { id, author: account }, old.package)
-    : { ...(await wholeOf(open, account, id, old)), files: [] }
+  const stored =
+    old.content.attachments.length > 0
+      ? await open(account, { id, author: account }, old.package)
+      : { ...(await wholeOf(open, account, id, old)), files: [] }
   const before = stored.content
   // The title is checked as it was written, because its finds recur in the text and have the first numbers.
   let { title } = source
@@ -160,14 +142,20 @@ export async function prepareUpdate(
   const shown = [...prepared.redactions, ...prepared.uncertain]
     .filter((find) => choices.keep?.includes(find.id))
     .flatMap(({ text, forms = [] }) => [text, ...forms])
-  const revealed = revealedBetween(stored, { content: prepared.content, files: prepared.bodies }).filter(
-    (text) => !shown.includes(text),
-  )
+  const sides = ({ content, bodies, unitIds = [], originals = new Map() }: typeof prepared): [Version, Version, Edits] => [
+    stored,
+    { content, files: bodies },
+    { unitIds, originals, earlier: old.selection.edited },
+  ]
+  const revealed = revealedByUpdate(...sides(prepared)).filter((text) => !shown.includes(text))
   if (revealed.length > 0) {
     source.redact = withRevealed(source, revealed)
     prepared = await prepareWith(title)
   }
-  const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
+  const { added, removed, isExtension, corrections } = differenceOf(...sides(prepared))
+  const corrected = new Set(corrections.map(({ after }) => after))
+  const news = added.filter((unit) => !corrected.has(unit))
+  if (choices.add && news.every(isPartHeading)) throw new VivimError('conflict', PART_KNOWN)
   const known = new Set(old.finds)
   const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(fingerprintOf(find)))
   const [redactions, uncertain] = [fresh(prepared.redactions), fresh(prepared.uncertain)]
@@ -186,6 +174,10 @@ export async function prepareUpdate(
     'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
   const { digest, omitted, parts, content, nameModel, otherLanguage, moreWords } = prepared
+  // Showing a hidden word again shows it in these too.
+  const changedTexts = Object.fromEntries(
+    (['comment', 'warning'] as const).flatMap((key) => (revealsMore(content[key], before[key]) ? [[key, content[key]]] : [])),
+  )
   const addedText = [...added, ...files]
     .map(({ text }) => text)
     .join('\n')
@@ -198,7 +190,7 @@ export async function prepareUpdate(
   if (isEmpty && isPlainComparison(choices)) await deps.unchanged.note(account, id, prepared)
   return {
     preview: {
-      content: { units: added, attachments: content.attachments, model: content.model },
+      content: { ...changedTexts, units: added, attachments: content.attachments, model: content.model },
       digest,
       omitted,
       parts,
@@ -215,14 +207,20 @@ export async function prepareUpdate(
       versions: prepared.versions,
       notUnderstood: needsReview['not-understood'] ? prepared.notUnderstood : undefined,
       removed,
-      turns: countTurns(added),
-      messages: countMessages(added),
+      turns: countTurns(news),
+      messages: countMessages(news),
       removedTurns: countTurns(removed),
+      corrections: corrections.map((one) => ({
+        unit: one.unit,
+        removed: removed.indexOf(one.before),
+        added: added.indexOf(one.after),
+      })),
       reasons: reasonsIn(needsReview),
     },
     isEmpty,
     async save() {
-      const taken = await snapshotOf(deps, open, account, share, prepared, {}, policy.public ? undefined : GROWING_EXCERPT_BYTES)
+      const isGrowing = !policy.public && !until && conversationOf(old) !== undefined
+      const taken = await snapshotOf(deps, open, account, share, prepared, {}, isGrowing ? GROWING_EXCERPT_BYTES : undefined)
       const { snapshot } = taken
       if (isExtension && digest !== old.digest) {
         const hasBase = needsPackage(old) && needsPackage(snapshot) && policy.maxViews === null

@@ -152,7 +152,7 @@ function ShorterLifetime({ host: { url, lifetimes }, expires }: { host: LinkHost
   )
 }
 
-export const NewLinkNotice = () => (
+const NewLinkNotice = () => (
   <Notice kind="warning">
     <p>{useText()('links.changed')}</p>
   </Notice>

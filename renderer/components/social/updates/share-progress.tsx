@@ -1,14 +1,14 @@
-/** How far a conversation is shared, with the button that adds its new turns. */
+/** How far a conversation is shared, with the buttons that send its corrections and new turns. */
 import { lazy, Suspense, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
-import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
-import { type Following, shareUpdates } from '../../../../node-core/contract/api/social/share-updates.ts'
-import { type Share, shares } from '../../../../node-core/contract/api/social/shares.ts'
+import { type Following, isUpToDate, shareUpdates } from '../../../../node-core/contract/api/social/share-updates.ts'
+import { type Share, type ShareSource, shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useRead, useSnapshot } from '../../../queries/social.ts'
+import type { MessageId } from '../../../messages/shape.ts'
+import { useRead } from '../../../queries/social.ts'
 import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { ActionButton } from '../../forms/action-button.tsx'
@@ -17,7 +17,9 @@ import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 import { FollowChoice, type FollowMode, setFollowing } from './follow-choice.tsx'
 import { isReady, sendWaiting } from './send-waiting.ts'
+import { correctsOf, useComparison } from './use-comparison.ts'
 
+const AddPart = lazy(() => import('./add-part.tsx'))
 const UpdateDialog = lazy(() => import('./update-dialog.tsx'))
 /** Each share that is shown is compared with its conversation. */
 const MAX_SHOWN = 3
@@ -28,73 +30,89 @@ const useFollowing = (id: string): Following | undefined =>
 /** The live shares of one conversation. With `updated`, they are offered instead of a new share, and it is called after an update. */
 export default function EarlierShares({ conversation, updated }: { conversation: ConversationId; updated?: () => void }) {
   const found = useRead(shares['shares.of-conversations'], { conversations: [conversation] }).data?.items ?? []
-  const newest = found.filter((share) => share.conversation && !(updated && share.picked)).sort((a, b) => b.created - a.created)
-  return newest
-    .slice(0, MAX_SHOWN)
-    .map((share) => <ShareProgress key={share.id} conversation={conversation} share={share} updated={updated} />)
+  const newest = found.filter((share) => !updated || (share.conversation && !share.picked)).sort((a, b) => b.created - a.created)
+  return newest.slice(0, MAX_SHOWN).map((share) => <ShareProgress key={share.id} share={share} updated={updated} />)
 }
 
-function ShareProgress({
-  share,
-  conversation,
-  updated,
-}: {
+/** Why a share cannot be compared with its conversations. */
+function obstacleOf(error: unknown): MessageId | undefined {
+  if (isVivimError(error, 'too-large')) return 'updates.ended.full'
+  if (isVivimError(error, 'private-conversation')) return 'updates.private'
+  if (isVivimError(error, 'not-found')) return 'updates.deleted'
+  // A session that may only read is offered nothing.
+  return error && !isVivimError(error, 'forbidden') ? 'updates.unknown' : undefined
+}
+
+interface ProgressProps {
   share: Share
-  conversation: ConversationId
+  /** Present if a part can be added here: what the post is made from. */
+  items?: readonly string[]
   updated?: (() => void) | undefined
-}) {
+}
+
+function ShareProgress({ share, items, updated }: ProgressProps) {
   const text = useText()
   const audience = useAudienceName(share)
   const following = useFollowing(share.id)
-  const [isOpen, setOpen] = useState(false)
+  const [opened, setOpened] = useState<{ corrects?: { hasNews: boolean }; addsPart?: boolean }>()
+  const close = (): void => setOpened(undefined)
   const { id, messages } = share
-  const latest = useRead(conversations['conversations.get'], { conversation }).data
-  // The node compares a followed share itself.
   const isFollowed = following !== undefined && !following.ended
-  const version = `update ${share.updated} ${latest?.updated} ${latest?.leaves[0]?.message}`
-  const preview = useSnapshot(
-    version,
-    shareUpdates['shares.preview-update'],
-    { share: id, nameModel: 'skip' },
-    { enabled: !!latest && !isFollowed },
-  )
-  const waiting = isFollowed ? following.waiting : preview.data
-  const isBehind = waiting && (waiting.turns + waiting.removedTurns > 0 || waiting.reasons.includes('not-understood'))
-  const ready = following && isReady(following) ? following : undefined
+  const { preview, error } = useComparison(id, isFollowed)
+  const obstacle = obstacleOf(error)
+  const isCurrent = preview && isUpToDate(preview)
+  const isBeingSent = isFollowed && following.automatic && preview?.reasons.length === 0
+  const behind = isCurrent || isBeingSent ? undefined : preview
+  const ready = following && isReady(following) && following.waiting?.digest === behind?.digest ? following : undefined
+  const corrects = behind && correctsOf(behind)
   return (
     <div className={css.row}>
       <span className={css.soft}>
-        <Link href={`/shares/${id}`}>{text(share.picked ? 'updates.shared.picked' : 'updates.shared', { audience })}</Link>
+        <Link href={`/shares/${id}`}>
+          {text(!share.conversation ? 'updates.shared.several' : share.picked ? 'updates.shared.picked' : 'updates.shared', {
+            audience,
+          })}
+        </Link>
         {messages !== undefined && ` · ${text('library.messages', { count: messages })}`}
-        {isFollowed && ` · ${text(isBehind ? 'updates.waiting' : 'updates.following')}`}
-        {!isBehind && (isFollowed || waiting) && ` · ${text('updates.current')}`}
-        {isVivimError(preview.error, 'too-large') && ` · ${text('updates.ended.full')}`}
+        {isFollowed && ` · ${text((preview ? behind : following.waiting) ? 'updates.waiting' : 'updates.following')}`}
+        {isCurrent && ` · ${text('updates.current')}`}
+        {obstacle && ` · ${text(obstacle)}`}
       </span>
-      {isBehind && ready && (
+      {behind && ready && (
         <ActionButton
           kind="primary"
-          label={text('updates.send', { count: waiting.messages ?? 0 })}
+          label={text('updates.send', { count: behind.messages })}
           action={(call) => sendWaiting(call, ready)}
           done={updated}
         />
       )}
-      {isBehind && (
-        <Button kind={ready ? 'quiet' : 'primary'} onClick={() => setOpen(true)}>
-          {ready || waiting.removedTurns > 0 || !waiting.messages
-            ? text('updates.review')
-            : text('updates.add', { count: waiting.messages })}
+      {behind && (
+        <Button kind={ready ? 'quiet' : 'primary'} onClick={() => setOpened(corrects ? { corrects } : {})}>
+          {corrects
+            ? text('updates.correct')
+            : ready || behind.removedTurns > 0 || !behind.messages
+              ? text('updates.review')
+              : text('updates.add', { count: behind.messages })}
         </Button>
       )}
-      {isOpen && (
+      {items && !isVivimError(error, 'private-conversation', 'not-found') && (
+        <Button onClick={() => setOpened({ addsPart: true })}>{text('updates.part')}</Button>
+      )}
+      {opened && (
         <Suspense>
-          <UpdateDialog
-            share={share}
-            close={() => setOpen(false)}
-            sent={() => {
-              setOpen(false)
-              updated?.()
-            }}
-          />
+          {opened.addsPart ? (
+            <AddPart share={share} shared={items ?? []} close={close} />
+          ) : (
+            <UpdateDialog
+              share={share}
+              corrects={opened.corrects}
+              close={close}
+              sent={() => {
+                close()
+                updated?.()
+              }}
+            />
+          )}
         </Suspense>
       )}
     </div>
@@ -102,17 +120,18 @@ function ShareProgress({
 }
 
 /** A share's progress, why it is paused or no longer followed, and the switches. */
-export function KeepUp({ share }: { share: Share }) {
+export function KeepUp({ share }: { share: Share & { source: ShareSource } }) {
   const text = useText()
   const intl = useIntl()
   const following = useFollowing(share.id)
   const { run: change, error, pending } = useWrite((call, next: FollowMode) => setFollowing(call, share.id, next, share.policy))
-  if (!share.conversation || !['active', 'pending', 'scheduled'].includes(share.state)) return null
+  const { items } = share.source
+  if (!items?.length || !['active', 'pending', 'scheduled'].includes(share.state)) return null
   const mode = !following || following.ended ? 'off' : following.automatic ? 'automatic' : 'ask'
   const reasons = mode === 'off' ? [] : (following?.waiting?.reasons ?? [])
   return (
     <div className={css.stack}>
-      <ShareProgress share={share} conversation={share.conversation} />
+      <ShareProgress share={share} items={items} />
       {reasons.length > 0 && (
         <p>{text('updates.paused', { reasons: intl.formatList(reasons.map((one) => text(`updates.reason.${one}`))) })}</p>
       )}
@@ -127,7 +146,9 @@ export function KeepUp({ share }: { share: Share }) {
           </Button>
         </div>
       )}
-      {share.hostedLink?.state !== 'live' && <FollowChoice mode={pending ?? mode} change={change} policy={share.policy} />}
+      {share.conversation && share.hostedLink?.state !== 'live' && (
+        <FollowChoice mode={pending ?? mode} change={change} policy={share.policy} />
+      )}
       <ErrorNotice error={error} />
     </div>
   )

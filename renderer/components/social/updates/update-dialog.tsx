@@ -1,27 +1,47 @@
-/** Shows only what an update adds to a share or removes from it, and sends it. */
-import { useState } from 'react'
-import { shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
-import type { Share, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
-import { countMessages } from '../../../../node-core/contract/social/turns.ts'
-import { plainLine } from '../../../../node-core/text/strip-markdown.ts'
+/** Shows only what an update adds to a share, corrects or removes, and sends it. */
+import { useMemo, useState } from 'react'
+import { isUpToDate, shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
+import {
+  MAX_HEADING_LENGTH,
+  type PartHeading,
+  type Share,
+  type ShareSource,
+} from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
 import { Button } from '../../button.tsx'
+import { Checkbox, Field } from '../../forms/fields.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
 import { Pending } from '../controls.tsx'
-import { NewLinkNotice, useLinkPlan } from '../links/link-options.tsx'
+import { nameOfHost } from '../links/host-choice.tsx'
+import { useLinkPlan } from '../links/link-options.tsx'
 import { ReviewDialog, SendButton } from '../review/review-dialog.tsx'
 import { useReview } from '../review/use-review.ts'
 import { Sent, useHandOut } from '../share-result.tsx'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
+import { Changes } from './changes.tsx'
 
-export default function UpdateDialog({ share, close, sent }: { share: Share; close(): void; sent(): void }) {
+interface Props {
+  share: Share
+  /** Starts with only the user's corrections. */
+  corrects?: { hasNews: boolean } | undefined
+  /** A part to add, with its suggested heading. */
+  part?: PartHeading
+  close(): void
+  sent(): void
+}
+
+export default function UpdateDialog({ share, corrects, part, close, sent }: Props) {
   const text = useText()
   const audience = useAudienceName(share)
   const isExposed = share.policy.public || share.policy.link
-  const [choices, setChoices] = useState<UpdateChoices>(isExposed ? { hideSecrets: true } : {})
+  const [choices, setChoices] = useState<UpdateChoices>({
+    ...(isExposed && { hideSecrets: true }),
+    ...(corrects && { newMessages: false }),
+    ...(part && { add: [part] }),
+  })
   const previewed = useThrottled(choices, 400)
   const input = { share: share.id, ...previewed }
   const { data, error, isReady, isCurrent, refetch, search, nameModel } = usePreview(
@@ -34,6 +54,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
     // The share's own list of such files names the earlier ones, so a new one is left out as a unit.
     const leftOut = data?.files.filter(({ status, unit }) => status === 'unchecked' && unchecked?.includes(unit) === false) ?? []
     setChoices({
+      ...choices,
       keep,
       accept,
       redact,
@@ -45,28 +66,49 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
     })
   }
   const removes = Boolean(data?.removed.length)
-  const hasNews = data !== undefined && (data.turns > 0 || Boolean(data.notUnderstood))
-  const preview = hasNews && !error ? data : undefined
+  const changed = data && !error && !isUpToDate(data) ? data : undefined
+  // The edit was of a turn that replaces a shared one, so it can go only with that turn.
+  if (isCurrent && !changed && corrects?.hasNews && choices.newMessages === false) setChoices({ ...choices, newMessages: true })
+  // An update cannot include other kinds of content, so the preview must not offer that.
+  const preview = useMemo(
+    () => (changed?.content.units.length || changed?.notUnderstood ? { ...changed, omitted: 0 } : undefined),
+    [changed],
+  )
+  const hosted = share.hostedLink?.state === 'live' ? share.hostedLink : undefined
+  const isCorrection = corrects !== undefined && choices.newMessages === false
+  const title = text(part ? 'updates.part' : isCorrection ? 'updates.correct' : 'updates.title')
   const review = useReview({ preview, source: choices, change, isCurrent: isCurrent && previewed === choices })
   const links = useLinkPlan({ policy: share.policy, hasInvite: false, isFollowed: false, share })
   const { sent: result, handOut } = useHandOut(share.link)
   if (result) return <Sent sent={result} close={sent} />
   return (
     <ReviewDialog
-      title={text('updates.title')}
+      title={title}
       close={close}
       review={review}
       search={search}
       policy={share.policy}
-      notice={!data || error ? <Pending error={error} /> : !hasNews && !removes && <p>{text('updates.current')}</p>}
+      notice={
+        !data || error ? (
+          <Pending error={error} />
+        ) : (
+          !changed && <p>{text(isCorrection ? 'updates.correct.none' : 'updates.current')}</p>
+        )
+      }
       actions={
         <>
           <Button onClick={close}>{text('app.cancel')}</Button>
           <SendButton
             review={review}
             isExposed={isExposed}
-            disabled={!isReady || previewed !== choices || (!hasNews && !removes)}
-            label={removes || !data?.messages ? text('updates.title') : text('updates.add', { count: data.messages })}
+            disabled={!isReady || previewed !== choices || !changed}
+            label={
+              part
+                ? text('updates.part.add')
+                : isCorrection || removes || !data?.messages
+                  ? title
+                  : text('updates.add', { count: data.messages })
+            }
             action={(call) =>
               call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
             }
@@ -81,20 +123,32 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
         </>
       }
     >
-      {share.hostedLink?.state === 'live' ? <NewLinkNotice /> : <p className={css.soft}>{text('updates.same', { audience })}</p>}
-      {data && removes && !error && (
-        <>
-          <Notice kind="warning">
-            <p>{text('updates.removed', { count: Math.max(1, countMessages(data.removed)) })}</p>
-          </Notice>
-          <div className={css.card}>
-            {[...new Set(data.removed.slice(0, 20).map((unit) => plainLine(unit.text || (unit.name ?? ''), 300)))].map((line) => (
-              <p key={line} dir="auto">
-                {line}
-              </p>
-            ))}
-          </div>
-        </>
+      <p className={css.soft}>{text('updates.same', { audience })}</p>
+      {hosted && (
+        <Notice kind="warning">
+          <p>{text('updates.link', { host: nameOfHost(hosted.host) })}</p>
+        </Notice>
+      )}
+      {share.stakeholders.length > 0 && (
+        <Notice kind="warning">
+          <p>{text(share.rule === 'author' ? 'updates.consent' : 'updates.consent.waits')}</p>
+        </Notice>
+      )}
+      {part && (
+        <Field
+          label={text('updates.part.heading')}
+          limit={MAX_HEADING_LENGTH}
+          value={choices.add?.[0]?.text ?? ''}
+          onChange={({ target }) => setChoices({ ...choices, add: [{ items: part.items, text: target.value }] })}
+        />
+      )}
+      {changed && <Changes preview={changed} />}
+      {corrects?.hasNews && (
+        <Checkbox
+          label={text('updates.correct.more')}
+          checked={choices.newMessages !== false}
+          onChange={({ target }) => setChoices({ ...choices, newMessages: target.checked })}
+        />
       )}
     </ReviewDialog>
   )

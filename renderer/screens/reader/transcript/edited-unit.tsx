@@ -1,5 +1,6 @@
-import { type ReactNode, useState } from 'react'
+import { lazy, type ReactNode, Suspense, useState } from 'react'
 import { useText } from '../../../app/language/language.tsx'
+import { ErrorBoundary } from '../../../components/boundary.tsx'
 import type { Note } from '../../../queries/library/notes.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 import { DeleteNote } from '../../notes/delete-note.tsx'
@@ -7,6 +8,8 @@ import { useRowActions } from '../actions.ts'
 import { NoteField } from '../note-field.tsx'
 import css from './edited-unit.module.css'
 import { unitForDisplay, versionOf } from './edits.ts'
+
+const CorrectionOffers = lazy(() => import('../../../components/social/updates/correction-offer.tsx'))
 
 /** Renders a unit through `draw`, with a toggle between the user's edit and the original. */
 export function EditedUnit(props: {
@@ -43,6 +46,11 @@ export function EditedUnit(props: {
         <button type="button" onClick={() => setAsking(true)}>
           {text('reader.edit.drop')}
         </button>
+        <ErrorBoundary fallback={null}>
+          <Suspense>
+            <CorrectionOffers unit={unit.id} />
+          </Suspense>
+        </ErrorBoundary>
       </p>
       {asking && (
         <DeleteNote
