@@ -6,11 +6,13 @@
 import { queryOptions, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useReducer } from 'react'
 import { drafts } from '../../node-core/contract/api/social/drafts.ts'
+import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useDraft, useDrafts } from '../app/drafts-context.tsx'
 import type { Client } from '../client.ts'
 
 const SAVE_DELAY_MS = 300
+const RETRY_DELAY_MS = 2000
 
 /** The new text, or a function of the current text. */
 export type DraftChange = string | ((current: string) => string)
@@ -39,6 +41,7 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
       const { timers, saves } = unsavedDrafts
       const current = (): string => unsavedDrafts.text(place) || (queries.getQueryData(queryKey) ?? '')
       const text = typeof change === 'string' ? change : change(current())
+      let timer: ReturnType<typeof setTimeout>
       function remember(): void {
         void queries.cancelQueries({ queryKey })
         queries.setQueryData(queryKey, text)
@@ -51,15 +54,17 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
         remember()
         unsavedDrafts.write(place, '')
       }
-      // If saving fails, the window still has the text, and the next change tries again.
-      const save = () =>
-        saves.set(
-          place,
-          (saves.get(place) ?? Promise.resolve()).then(send).catch(() => {}),
-        )
-      clearTimeout(timers.get(place))
-      const timer = setTimeout(save, text ? SAVE_DELAY_MS : 0)
-      timers.set(place, timer)
+      // The node still has an older draft. After a reload, that would bring back what the user has since hidden or left out.
+      function retry(error: unknown): void {
+        const isCurrent = timers.get(place) === timer && unsavedDrafts.text(place) === text
+        if (isCurrent && isVivimError(error, 'unavailable')) saveAfter(RETRY_DELAY_MS)
+      }
+      function saveAfter(delayMs: number): void {
+        clearTimeout(timers.get(place))
+        timer = setTimeout(() => saves.set(place, (saves.get(place) ?? Promise.resolve()).then(send).catch(retry)), delayMs)
+        timers.set(place, timer)
+      }
+      saveAfter(text ? SAVE_DELAY_MS : 0)
       remember()
       unsavedDrafts.write(place, text)
       render()

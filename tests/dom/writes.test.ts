@@ -55,3 +55,16 @@ it('says so when a read fails that the screen takes only the result of', async (
   await press('Try again')
   await expect.poll(() => document.body.textContent).not.toContain('could not be loaded')
 })
+
+it('saves a draft that the node missed, without a further change', async () => {
+  const { id: chat } = await ada.call('chats.create', { name: 'Flat', members: [] })
+  let missed = 0
+  await openApp(ada, `/messages/${chat}`, {
+    intercept: (route, send) =>
+      route === 'POST /api/v1/drafts' && missed++ === 0 ? Promise.reject(new TypeError('Failed to fetch')) : send(),
+  })
+  await fill(screen.findByRole('textbox', { name: 'Write a message' }), 'Half a thought')
+  const stored = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
+  await expect.poll(stored, { timeout: 20_000 }).toContain('Half a thought')
+  expect(missed).toBe(2)
+})
