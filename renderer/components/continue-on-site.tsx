@@ -55,11 +55,11 @@ export function ContinueOnSite({ prepared, prepare }: Props) {
       <p>{text(isFile ? 'agents.continue.sites.file' : 'agents.continue.sites')}</p>
       <Actions>
         {sites.map((site) => (
-          <Button key={site.name} onClick={() => void hand(site)}>
+          <Button key={site.name} onClick={({ detail }) => detail > 1 || void hand(site)}>
             {site.name}
           </Button>
         ))}
-        <Button kind="quiet" onClick={() => void hand()}>
+        <Button kind="quiet" onClick={({ detail }) => detail > 1 || void hand()}>
           {isFile ? <Download size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
           {text(isFile ? 'agents.continue.file' : 'agents.continue.prompt')}
         </Button>

@@ -4,7 +4,7 @@ import { IntlProvider } from 'react-intl'
 import { afterEach, expect, it, vi } from 'vitest'
 import { ContinueOnSite } from '../../renderer/components/continue-on-site.tsx'
 import english from '../../renderer/messages/en/index.ts'
-import { press, screen } from '../kit/dom/app.ts'
+import { press, screen, user } from '../kit/dom/app.ts'
 
 afterEach(() => {
   cleanup()
@@ -25,4 +25,17 @@ it.each([
   await press('Claude')
   expect((await screen.findByRole('link')).getAttribute('href')).toBe('https://claude.ai/new')
   expect([download.mock.calls.length, open.mock.calls.length]).toEqual([1, isApp ? 0 : 1])
+})
+
+it.each([
+  ['Claude', 1],
+  [english['agents.continue.file'], 0],
+])('saves one file after a double click on “%s”', async (name, tabs) => {
+  const open = vi.spyOn(window, 'open').mockReturnValue(null)
+  const download = vi.spyOn(HTMLAnchorElement.prototype, 'click').mockReturnValue()
+  vi.spyOn(URL, 'createObjectURL').mockReturnValue('blob:chat')
+  const prepared = { title: 'Beds', prompt: 'word '.repeat(10_000), omitted: 0, budget: 0, missingFiles: [] }
+  render(h(IntlProvider, { locale: 'en', messages: english }, h(ContinueOnSite, { prepared })))
+  await user.dblClick(screen.getByRole('button', { name }))
+  expect([download.mock.calls.length, open.mock.calls.length]).toEqual([1, tabs])
 })
