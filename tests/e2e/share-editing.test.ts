@@ -57,3 +57,23 @@ it('leaves out messages added to a conversation after sharing when the user chan
     })
   expect(await spaceBelow()).toBeLessThan(4)
 })
+
+it('keeps the Share button uncovered on a narrow screen while an error’s toast shows', async (test) => {
+  await requires(test, 'chromium')
+  await using cleanup = new AsyncDisposableStack()
+  const { call, node, page } = await socialUser(cleanup, cleanup.use(await launchChromium()), 'ada')
+  await call('profile.set', { handle: 'ada' })
+  const { id } = await call('library.capture', { text: 'Pick medlars after the first frost.' })
+  await page.route(/\/api\/v1\/shares(\/of-conversations)?$/, (route) =>
+    route.request().method() === 'POST' ? route.fulfill({ status: 507, json: { code: 'storage-full' } }) : route.continue(),
+  )
+  await page.setViewportSize({ width: 390, height: 844 })
+  await page.goto(`${node.origin}/c/${id}`)
+  await press(page, 'Share')
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('checkbox', { name: 'Public' }).check()
+  await press(dialog, 'Share')
+  const toast = await page.locator('[data-toasts]:has([data-error])').boundingBox()
+  const button = await dialog.getByRole('button', { name: 'Share', exact: true }).boundingBox()
+  expect(toast.y + toast.height).toBeLessThan(button.y)
+})
