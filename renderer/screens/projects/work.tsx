@@ -6,6 +6,7 @@ import type { Output } from '../../../node-core/contract/method.ts'
 import { Counts } from '../../../node-core/view/tools/diff.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Row, RowLine } from '../../components/row.tsx'
 import { Pending } from '../../components/social/controls.tsx'
@@ -50,18 +51,23 @@ function Changes({ files, commits }: ProjectWork) {
         <section>
           <h2 className={css.heading}>{text('team.work.files')}</h2>
           {files.map((file) => (
-            <details key={file.path} className={css.file}>
-              <summary>
-                <code dir="ltr">{file.path}</code>
-                <small>{text('team.work.sessions', { count: file.sessions })}</small>
-                <Counts files={[file]} />
-              </summary>
-              <ul className={css.list}>
-                {file.latest.map((place) => (
-                  <Place key={place.conversation} place={place} />
-                ))}
-              </ul>
-            </details>
+            <div key={file.path} className={css.file}>
+              <Disclosure
+                title={
+                  <>
+                    <code dir="ltr">{file.path}</code>
+                    <small>{text('team.work.sessions', { count: file.sessions })}</small>
+                    <Counts files={[file]} />
+                  </>
+                }
+              >
+                <ul className={css.list}>
+                  {file.latest.map((place) => (
+                    <Place key={place.conversation} place={place} />
+                  ))}
+                </ul>
+              </Disclosure>
+            </div>
           ))}
         </section>
       )}
