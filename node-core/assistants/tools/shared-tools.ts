@@ -96,7 +96,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
 
   /** The fix in a post's summary for the error that `query` quotes. */
   async function fixOf(id: string, query: string): Promise<AssistantText | undefined> {
-    const { post } = await call('feed.thread', { id, stored: true })
+    const { post } = await call('feed.thread', { id, stored: true, limit: 1 })
     if (!isReadable(post)) return undefined
     // The summary comes first, so an excerpt nearly always has all of it.
     const isCut = post.truncated && post.content.units.length > 0 && post.content.units.every(isSummaryUnit)
@@ -136,7 +136,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     },
 
     async read_post({ post: id, cursor }) {
-      const { post } = await call('feed.thread', { id })
+      const { post } = await call('feed.thread', { id, limit: 1 })
       if (!isReadable(post)) throw new VivimError('not-found')
       const { units, title, comment } = post.truncated ? await call('posts.open', { post: post.id }) : post.content
       const [shownTitle, shownComment, ...texts] = await filter.texts(
