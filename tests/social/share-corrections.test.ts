@@ -192,7 +192,7 @@ describe('an added part', () => {
     const add = [{ items: other.units.slice(1, 2), text: 'Tides' }]
     expect(await send(id, { add })).toEqual(['## 1. A question', ...rain, '## 2. Tides', 'The moon pulls the sea.'])
     expect((await bo.call('posts.open', { post: id })).title).toBe('A question')
-    await expect(preview(id, { add })).rejects.toMatchObject({ code: 'conflict' })
+    await expect(preview(id, { add })).rejects.toMatchObject({ code: 'bad-request' })
   })
 
   it('keeps the messages that updates have added to picked ones', async () => {

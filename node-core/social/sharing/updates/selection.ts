@@ -56,7 +56,7 @@ async function lastsOf(library: LibraryReads, call: AccountCall, old: Snapshot):
 
 const isWithin = (id: string, items: readonly string[]): boolean => items.some((item) => id === item || id.startsWith(`${item}-`))
 
-/** Appends `parts`. What a post without headings holds becomes its first part. Errors: `conflict` and `too-large`. */
+/** Appends `parts`. What a post without headings holds becomes its first part. Errors: `bad-request` and `too-large`. */
 async function withParts(
   library: LibraryReads,
   call: AccountCall,
@@ -71,7 +71,7 @@ async function withParts(
   const continued = [...new Set(shared.flatMap(({ id, message }) => (isWithin(id, picked) ? [] : message)))]
   const held = [...picked, ...continued]
   const added = parts.flatMap((part) => part.items)
-  if (added.some((item) => isWithin(item, held))) throw new VivimError('conflict', PART_KNOWN)
+  if (added.some((item) => isWithin(item, held))) throw new VivimError('bad-request', PART_KNOWN)
   const { title = '' } = old.content
   const earlier = source.headings?.length
     ? source.headings

@@ -155,7 +155,7 @@ export async function prepareUpdate(
   const { added, removed, isExtension, corrections } = differenceOf(...sides(prepared))
   const corrected = new Set(corrections.map(({ after }) => after))
   const news = added.filter((unit) => !corrected.has(unit))
-  if (choices.add && news.every(isPartHeading)) throw new VivimError('conflict', PART_KNOWN)
+  if (choices.add && news.every(isPartHeading)) throw new VivimError('bad-request', PART_KNOWN)
   const known = new Set(old.finds)
   const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(fingerprintOf(find)))
   const [redactions, uncertain] = [fresh(prepared.redactions), fresh(prepared.uncertain)]
