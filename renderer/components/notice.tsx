@@ -17,7 +17,7 @@ export { ErrorSubject, errorText }
 
 interface ErrorProps {
   error: unknown
-  again?: () => void
+  again?: (() => void) | undefined
   /** Replaces the error's usual words, where they would mislead. */
   words?: string | false | undefined
 }

@@ -1,6 +1,6 @@
 /** What the library, the reader and Settings show when the node does not take a change. */
 import { afterAll, expect, it } from 'vitest'
-import { type AppOptions, done, fill, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { type AppOptions, done, fill, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { importTurns } from '../kit/exports/made-chats.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
@@ -92,4 +92,18 @@ it('shows a setting that could not be read as neither on nor off', async () => {
     indeterminate: true,
     disabled: true,
   })
+})
+
+it('offers to load the share dialog’s preview again after the node was off', async () => {
+  let isOff = true
+  await openApp(ada, `/c/${conversation}`, {
+    intercept: (route, send) => (isOff && route.includes('/preview') ? Promise.reject(new TypeError('Failed to fetch')) : send()),
+  })
+  await loaded()
+  await user.click(screen.getAllByRole('button', { name: 'Share' })[0])
+  const dialog = await screen.findByRole('dialog')
+  const again = await within(dialog).findByRole('button', { name: 'Try again' }, { timeout: 30_000 })
+  isOff = false
+  await user.click(again)
+  await shows('The Moon pulls on both sides.', dialog)
 })

@@ -240,7 +240,16 @@ function Editor({ initial, share, circle, note, shared, close, draft, hasDraft, 
       search={preview.search}
       policy={invite ? { ...policy, link: true } : policy}
       isWide={hasItems}
-      notice={preview.error && !isAway ? <ErrorNotice error={preview.error} /> : hasItems && preview.isLoading && <Loading />}
+      notice={
+        preview.error && !isAway ? (
+          <ErrorNotice
+            error={preview.error}
+            again={isVivimError(preview.error, 'unavailable') ? () => void preview.refetch() : undefined}
+          />
+        ) : (
+          hasItems && preview.isLoading && <Loading />
+        )
+      }
       hint={
         isAway || isSearching ? (
           text(isAway ? 'phone.draft.why' : 'redaction.model.waiting')
