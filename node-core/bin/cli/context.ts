@@ -177,7 +177,7 @@ export function createContext(needs: {
       if (config.databaseUrl === undefined) return await openLocal(config, wishes)
       const [createNode, { openLog }] = await Promise.all([loadNode(), import('./log.ts')])
       const page = findPage(folder)
-      return { node: await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) }) }
+      return { node: await createNode(config, { logger: openLog(), ...(page ? { page } : {}) }) }
     },
   }
 
@@ -226,7 +226,7 @@ export function createContext(needs: {
         await (preloaded.pop() ?? (await import('../../app/workers/spawn.ts')).spawnWriter(data)).open(onNews),
       keychain,
       background: wishes?.background,
-      logger: openLog(config, wishes?.background && files.log),
+      logger: openLog(wishes?.background && files.log),
       endpoint(...call) {
         wishes?.onRequest?.()
         return endpoint?.(...call) || mcpEndpoint(...call)

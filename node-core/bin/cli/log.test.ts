@@ -7,7 +7,7 @@ import { openLog } from './log.ts'
 function newLog() {
   const folder = join(testFolder(), 'run')
   const file = join(folder, 'node.log')
-  return { folder, file, log: openLog({ logRequests: false }, file) }
+  return { folder, file, log: openLog(file) }
 }
 
 it('keeps only the newest megabyte of a log file', () => {
@@ -17,6 +17,12 @@ it('keeps only the newest megabyte of a log file', () => {
   expect(sizes).toHaveLength(2)
   expect(Math.max(...sizes)).toBeLessThan(512 * 1024 + 11_000)
   expect(readFileSync(file, 'utf8')).toContain('"line":299')
+})
+
+it('writes a line that reports no failure', () => {
+  const { file, log } = newLog()
+  log.info({ operation: 'backup' }, 'backup finished')
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ operation: 'backup', msg: 'backup finished' })
 })
 
 it('leaves the messages of an error and its causes out', () => {

@@ -2,7 +2,6 @@
 import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type Logger, pino } from 'pino'
-import type { Settings } from '../../config/config.ts'
 import { attempt } from '../../contract/attempt.ts'
 import type { Logger as NodeLogger } from '../../http/problems.ts'
 
@@ -18,9 +17,9 @@ const boundedFile = (path: string) => ({
 })
 
 /** Writes to `file`, or else to stderr. */
-export function openLog({ logRequests }: Pick<Settings, 'logRequests'>, file?: string): NodeLogger {
+export function openLog(file?: string): NodeLogger {
   const logger: Logger = pino(
-    { level: logRequests ? 'info' : 'warn', base: null, serializers: { err: serializeError } },
+    { base: null, serializers: { err: serializeError } },
     file === undefined ? pino.destination({ dest: 2, sync: true }) : boundedFile(file),
   )
   return { info: (facts, message) => logger.info(facts, message), error: (facts, message) => logger.error(facts, message) }

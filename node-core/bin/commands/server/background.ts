@@ -81,7 +81,7 @@ export async function runInBackground(
 ): Promise<ExitCode> {
   const { terminal, signal, dataDirectory } = context
   const files = { ...storeFiles(dataDirectory), ...signalFiles(dataDirectory) }
-  const log = openLog({ logRequests: false }, files.log)
+  const log = openLog(files.log)
   process.on('uncaughtExceptionMonitor', (error) => log.error({ err: error }, 'crashed'))
   if (background === 'service') rmSync(files.stop, { force: true })
   else own.closeInherited()

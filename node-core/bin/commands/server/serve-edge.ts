@@ -5,7 +5,7 @@ import type { Context } from '../../cli/context.ts'
 
 export async function serveEdge({ terminal, signal }: Context, config: Config): Promise<0> {
   const { startEdge } = await import('../../../app/network/edge.ts')
-  const logger = (await import('../../cli/log.ts')).openLog(config)
+  const logger = (await import('../../cli/log.ts')).openLog()
   await using edge = await startEdge(config, logger)
   // The edge has the configured port, and answers the health probes for both roles.
   await using relay = config.roles.includes('relay')

@@ -43,7 +43,7 @@ export async function joinBeforeServing(context: Context, config: Config, genera
   const isJoined = async (): Promise<boolean> => (isNeedless || isUsed()) && (await hasData())
   if (!(await firstUnusable(dataDirectory)) && (await isJoined())) return
 
-  await using page = homeServer === undefined ? undefined : await listenForJoin(config, openLog(config))
+  await using page = homeServer === undefined ? undefined : await listenForJoin(config, openLog())
   if (page) terminal.say(`This server’s page: http://${homeServer}`)
   let said = ''
   const show: Show = (step, detail = '') => {

@@ -50,7 +50,7 @@ export function networkOverrides(values: Values<typeof networkOptions>): Setting
 export async function serveRelayOnly({ terminal, signal }: Context, config: Config): Promise<0> {
   const { startRelay } = await import('../../../app/network/relay.ts')
   const { openLog } = await import('../../cli/log.ts')
-  await using relay = await startRelay(config, openLog(config))
+  await using relay = await startRelay(config, openLog())
   const { url, peerId, addresses } = relay
   if (terminal.json) terminal.printJson({ url, peerId, addresses })
   else {
