@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { forTest } from '../kit/cleanup.ts'
 import { fill, loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
+import { loopbackRelay } from '../kit/nodes/peer-nodes.ts'
 import { reachSetups, WEB_ADDRESS } from '../kit/nodes/reach-setups.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
@@ -66,6 +67,22 @@ it('says that friends cannot reach a node whose relay is down', async () => {
   expect(states()).toEqual(['This computer only', 'Relay not answering', 'Off', 'Off'])
   await shows('Waiting to be sent', screen.getByRole('list', { name: 'Friends' }))
   expect(await axeFindings(top())).toEqual([])
+})
+
+it('stops saying that friends reach a node which no longer responds', async () => {
+  const node = await open('tunnel', 'Friends reach you at your web address')
+  await node.stop()
+  await screen.findByRole('heading', { name: 'VIVIM is not responding. This is its last known status.' })
+  expect(top().textContent).not.toContain('Friends reach you')
+})
+
+it('drops the result of a failed check once the row works again', async () => {
+  const node = await open('relayDown', 'Friends can’t reach you: your relay isn’t answering')
+  await press('Check now', row('Peer-to-peer'))
+  await within(row('Peer-to-peer')).findByText(/^\/ip4\//)
+  await node.call('network.configure', { relays: [forTest(await loopbackRelay()).address] })
+  await screen.findByRole('heading', { name: 'Friends reach you through a relay' })
+  expect(within(row('Peer-to-peer')).queryByText(/^\/ip4\//)).toBeNull()
 })
 
 it('says what a relay sees before it turns mailboxes on', async () => {

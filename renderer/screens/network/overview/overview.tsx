@@ -2,6 +2,7 @@
 import { CircleAlert, CircleCheck, Info, type LucideIcon } from 'lucide-react'
 import { type NodeOverview, rowNames, type Tone } from '../../../../node-core/contract/api/overview.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { useReachable } from '../../../app/live-context.tsx'
 import { Pending } from '../../../components/social/controls.tsx'
 import { OwnTrouble } from '../../../components/social/why-waiting.tsx'
 import type { MessageId } from '../../../messages/shape.ts'
@@ -28,30 +29,34 @@ function consequencesOf({ headline, tone, rows: { server, mail } }: NodeOverview
 export function Overview(actions: RowActions) {
   const text = useText()
   const { data: node, error } = useOverview()
+  const isCurrent = useReachable()
   if (!node) return <Pending error={error} />
   const values = { name: node.home ?? '' }
-  const Icon = icons[node.tone]
+  const tone = isCurrent ? node.tone : 'warning'
+  const Icon = icons[tone]
   return (
     <section className={css.overview} aria-label={text('overview.title')}>
       <div className={css.top}>
-        <div className={css.headline} data-tone={node.tone}>
+        <div className={css.headline} data-tone={tone}>
           <Icon size={24} aria-hidden />
           <div role="status">
-            <h2>{text(`overview.headline.${node.headline}`, values)}</h2>
+            <h2>{isCurrent ? text(`overview.headline.${node.headline}`, values) : text('settings.status.offline')}</h2>
             <p>
-              {consequencesOf(node)
-                .map((id) => text(id, values))
-                .join(' ')}
+              {isCurrent &&
+                consequencesOf(node)
+                  .map((id) => text(id, values))
+                  .join(' ')}
             </p>
           </div>
         </div>
-        <OwnTrouble plain />
-        {actions.isOperator && <ConnectOverInternet offerOnly />}
+        {isCurrent && <OwnTrouble plain />}
+        {isCurrent && actions.isOperator && <ConnectOverInternet offerOnly />}
       </div>
       <Picture home={node.home} />
       <ul className={css.rows}>
         {rowNames.map((name) => (
-          <OverviewRow key={name} name={name} node={node} {...actions} />
+          // The key discards the result of a check once the row starts or stops working.
+          <OverviewRow key={`${name} ${node.rows[name].tone === 'good'}`} name={name} node={node} {...actions} />
         ))}
       </ul>
     </section>
