@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
-import { fill, openApp, press, screen, shows } from '../kit/dom/app.ts'
+import { fill, loaded, openApp, press, screen, shows } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 const ada = await socialNode({ handle: 'ada' })
@@ -16,6 +16,13 @@ it('says in the introduction that a chat is stored on the operator’s server', 
   await openApp(bo, '/welcome?step=paste')
   await shows('It is stored on this server, whose operator can read it.')
   expect(document.body.textContent).not.toContain('It stays on this computer')
+})
+
+it('does not say in the status that VIVIM runs at no address', async () => {
+  await openApp(bo, '/settings/status')
+  await shows('Who can reach you')
+  await loaded()
+  expect(document.body.textContent).not.toContain('Access to your library')
 })
 
 it('completes a bare handle in “Add a friend”, and shows the profile without following it', async () => {

@@ -73,6 +73,8 @@ function StatusFacts({ status }: { status: Status }) {
   const keychain = useKeychainName(status.keychain)
   const { data: nodes } = useOtherNodes()
   const { data: node } = useOverview()
+  // A hosted user is not told where the server listens.
+  const hosted = useIsHostedUser()
   const { account, imports, integrity, reach, address, version, started } = status
   return (
     <Facts>
@@ -81,18 +83,20 @@ function StatusFacts({ status }: { status: Status }) {
           <Link href="/settings/network">{text(`overview.headline.${node.headline}`, { name: node.home ?? '' })}</Link>
         </Fact>
       )}
-      <Fact
-        name={text('settings.status.reach')}
-        more={
-          nodes &&
-          text(`settings.status.reach.${reach}.more`, {
-            address: address ?? text('settings.status.reach.nowhere'),
-            calls: text('settings.status.calls', { count: Math.max(nodes.length, added.length) }),
-          })
-        }
-      >
-        {text(`settings.status.reach.${reach}`)}
-      </Fact>
+      {!hosted && (
+        <Fact
+          name={text('settings.status.reach')}
+          more={
+            nodes &&
+            text(`settings.status.reach.${reach}.more`, {
+              address: address ?? text('settings.status.reach.nowhere'),
+              calls: text('settings.status.calls', { count: Math.max(nodes.length, added.length) }),
+            })
+          }
+        >
+          {text(`settings.status.reach.${reach}`)}
+        </Fact>
+      )}
       <Fact name={text('settings.status.holds')}>
         <Link href="/">
           {text('settings.status.holds.value', { conversations: account.conversations, messages: account.messages })}
