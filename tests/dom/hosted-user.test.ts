@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
+import english from '../../renderer/messages/en/index.ts'
 import { fill, loaded, openApp, press, screen, shows } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
@@ -23,6 +24,19 @@ it('does not say in the status that VIVIM runs at no address', async () => {
   await shows('Who can reach you')
   await loaded()
   expect(document.body.textContent).not.toContain('Access to your library')
+})
+
+it('gets no address on the operator’s own network in the overview', async () => {
+  expect(JSON.stringify(await ada.call('overview.get', {}))).toContain(`"address":"${ada.url}`)
+  expect(JSON.stringify(await bo.call('overview.get', {}))).not.toContain(`"address":"${ada.url}`)
+})
+
+it('says that nobody has a mistyped username', async () => {
+  await openApp(bo, '/people')
+  await press('Add a friend')
+  await fill(screen.findByRole('textbox', { name: /type the username/ }), 'adda')
+  await press('Show profile')
+  await shows(english['places.error.person.not-found'])
 })
 
 it('completes a bare handle in “Add a friend”, and shows the profile without following it', async () => {

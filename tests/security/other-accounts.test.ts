@@ -230,7 +230,6 @@ describe('isolation of two accounts on one node', () => {
       'devices.grant',
       'events.stream',
       'hosting.accounts',
-      'hosting.create-invite',
       'imports.restore-deleted',
       'sync.exchange',
       'sync.heads',
@@ -406,6 +405,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     if (method.callers !== 'session' || !isSocial(name, method)) return []
     // These are about other accounts' public posts. See recent-posts.test.ts and moderation.test.ts.
     if (name === 'feed.fetch-recent' || name === 'reports.take-down') return []
+    // Only the operator may invite, which hosting.test.ts checks. Parts that are not found are left out, which is checked below.
+    if (name === 'hosting.create-invite' || name === 'shares.describe-parts') return []
     const input = Object.entries(method.input.shape).flatMap(([field, schema]) => {
       if (field in theirs) return [[field, theirs[field]]]
       return schema.safeParse(undefined).success ? [] : [[field, rest[field]]]
@@ -426,6 +427,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     if (answer.status === 200 && name.endsWith('.list')) expect.soft(body.items, name).toEqual([])
     else expect.soft([answer.status, body.code], name).toEqual([404, 'not-found'])
   }
+  expect((await b.json('shares.describe-parts', { items: [ids.conversation] })).items).toEqual([])
   const inCircle = { q: 'members', circle: [circle] }
   expect([(await a.json('search.find', inCircle)).total, (await b.json('search.find', inCircle)).total]).toEqual([1, 0])
   expect((await b.ask('related.list', { conversation: ids.conversation })).status).toBe(404)

@@ -94,6 +94,7 @@ export function createFacts(
         mail: decoded(await handlers['mail.status']({}, call)),
         localUrl: urls.local(),
         lanUrl: deviceUrls().find((url) => url !== tunnelUrl && !isLoopbackUrl(url)),
+        isHosted: account !== context.host.first,
         hasNetwork: config.allowLoopbackPeers || peer.peers > 0 || hasAddress(),
         username: (await context.records(account).get(ownProfile, SELF))?.handle,
       }

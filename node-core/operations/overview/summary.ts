@@ -14,6 +14,8 @@ export interface NodeFacts {
   /** Null unless the node is listening. */
   readonly localUrl: string | null
   readonly lanUrl: string | undefined
+  /** Someone else runs the node, so its addresses on the operator's own network stay hidden. */
+  readonly isHosted: boolean
   /** Whether the computer has a network address. */
   readonly hasNetwork: boolean
   /** The handle without its host. Undefined until the account has a profile. */
@@ -48,7 +50,7 @@ const isPublic = (address: WebAddress | undefined): address is WebAddress =>
 const webStates = { answers: 'public', down: 'down', connecting: 'connecting', unchecked: 'unchecked' } as const
 const deviceStates = { answers: 'devices', down: 'devices-down', connecting: 'connecting', unchecked: 'devices' } as const
 
-function serverRow({ localUrl, lanUrl, hasNetwork, web, devices, home }: NodeFacts): Rows['server'] {
+function serverRow({ localUrl, lanUrl, isHosted, hasNetwork, web, devices, home }: NodeFacts): Rows['server'] {
   if (localUrl === null) return row('stopped')
   if (home) return row(home.isConnected ? 'home' : 'home-away', isPublic(web) ? web.url : null, web ? null : 'get-address')
   if (isPublic(web)) {
@@ -56,7 +58,7 @@ function serverRow({ localUrl, lanUrl, hasNetwork, web, devices, home }: NodeFac
     return row(webStates[web.health], web.url, web.health === 'down' || web.health === 'unchecked' ? 'check' : null)
   }
   if (devices) return row(hasNetwork ? deviceStates[devices.health] : 'devices-down', devices.url)
-  return row(lanUrl ? 'lan' : 'local', lanUrl ?? localUrl, 'get-address')
+  return row(lanUrl ? 'lan' : 'local', isHosted ? null : (lanUrl ?? localUrl), 'get-address')
 }
 
 function peerRow({ localUrl, peer, hasNetwork, home }: NodeFacts): Rows['peer'] {

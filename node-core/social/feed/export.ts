@@ -1,13 +1,12 @@
 /** Chooses and reads the posts of an export. An export is a copy, so it obeys the author's "save" permission and uses up no view. */
-import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { LeftOut } from '../../contract/api/social/post-exports.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import type { ScopedCall } from '../../library/conversations/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
+import type { PostExports, PostWithFiles } from './export-types.ts'
 import type { Posts } from './posts.ts'
 import { loggedResponses } from './responses.ts'
 import { isClosed, isExpired } from './rules.ts'
@@ -15,24 +14,6 @@ import { lists, loggedPosts, type TimelineEntry } from './timeline.ts'
 import type { Views } from './views.ts'
 
 const PAGE = 200
-
-/** A post with its whole content, unless `truncated` says that only its excerpt could be read. */
-export type ExportedPost = Omit<FeedItem, 'text'> & { truncated: boolean; thread: Reply[] }
-export interface PostWithFiles {
-  post: ExportedPost
-  /** By the index of the attachment. */
-  files: readonly Uint8Array[]
-}
-export type PostChoice = { leftOut: keyof LeftOut } | { read(): Promise<PostWithFiles> }
-
-export interface PostExports {
-  /** Errors: `not-found`, `forbidden`. */
-  one(call: ScopedCall, id: string): Promise<ExportedPost>
-  /** A circle's posts, or else the account's own and private ones, newest first. Posts outside the scope leave no trace. */
-  list(call: ScopedCall, circle?: string): AsyncIterable<PostChoice>
-  /** The account's own replies and reactions. */
-  responses(call: ScopedCall): Promise<object[]>
-}
 
 export function createPostExports(
   { context: { clock, records }, sharing, people, timeline }: FeedDeps,

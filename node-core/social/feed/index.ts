@@ -1,6 +1,6 @@
 /** The feed: stored posts, replies, likes and reshares. */
 
-export type { ExportedPost, PostChoice, PostExports } from './export.ts'
+export type { ExportedPost, PostChoice, PostExports } from './export-types.ts'
 export {
   likeMessage,
   type PostRef,

@@ -5,7 +5,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import type { PostSource } from '../search/index.ts'
-import type { PostExports } from './export.ts'
+import type { PostExports } from './export-types.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
 export interface PostListener {

@@ -129,7 +129,7 @@ function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProp
   const plainSubmit = host && bareHandle(pasted.trim()) ? 'hosting.find.submit' : 'friends.paste.submit'
   return (
     <div className={css.card}>
-      <ErrorSubject value="invite">
+      <ErrorSubject value={host && bareHandle(pasted.trim()) ? 'person' : 'invite'}>
         <Form
           kind={invite !== undefined || asksToConnect ? 'primary' : 'plain'}
           submit={text(ask ? 'friends.ask-anyway' : asksToConnect ? 'friends.paste.connect' : plainSubmit)}
