@@ -130,14 +130,14 @@ it('offers one Markdown file for a conversation that is too long to copy', async
   expect(content).toContain('Logs question 59')
 })
 
-it('offers Copy, Star, Note and Share for selected text', async () => {
+it('offers Copy, Star, Note, Edit and Share for selected text', async () => {
   const page = await open('Trams')
   const bar = page.getByRole('toolbar', { name: 'Selected text' })
   const words = page.getByText('line 0', { exact: true })
   await words.selectText()
   await expect
     .poll(() => bar.getByRole('button').allInnerTexts())
-    .toEqual(['Copy', 'Star', 'Note', 'Share', 'Share as highlight'])
+    .toEqual(['Copy', 'Star', 'Note', 'Edit', 'Share', 'Share as highlight'])
   await bar.getByRole('button', { name: 'Copy' }).click()
   await page.getByText('Copied', { exact: true }).waitFor()
   expect(await pasted(page)).toBe('line 0')
@@ -146,6 +146,15 @@ it('offers Copy, Star, Note and Share for selected text', async () => {
   await words.selectText()
   await bar.getByRole('button', { name: 'Share', exact: true }).click()
   await page.getByRole('dialog').waitFor()
+})
+
+it('edits the paragraph that holds the selected text', async () => {
+  const page = await open('Trams')
+  await page.getByText('line 0', { exact: true }).selectText()
+  await page.getByRole('toolbar', { name: 'Selected text' }).getByRole('button', { name: 'Edit' }).click()
+  await page.getByRole('textbox', { name: 'Your version' }).getByText('Trams take').waitFor()
+  await page.getByRole('button', { name: 'Cancel' }).click()
+  await page.getByText('line 0', { exact: true }).waitFor()
 })
 
 it('copies a selection that spans several units', async () => {

@@ -1,4 +1,4 @@
-import { MessageSquarePlus, Star } from 'lucide-react'
+import { MessageSquarePlus, Pencil, Star } from 'lucide-react'
 import type { RefObject } from 'react'
 import { useText } from '../../../app/language/language.tsx'
 import type { LoadedUnits, UnitPath } from '../../../queries/library/units.ts'
@@ -6,6 +6,7 @@ import { useRowActions } from '../actions.ts'
 import { ParagraphMenu } from '../paragraph-menu.tsx'
 import type { Stars } from '../stars.ts'
 import { isSaid } from '../transcript/answers.ts'
+import { isEditable } from '../transcript/edits.ts'
 
 /** A paragraph's menu in the user's own conversation, where a note takes the place of a reply. */
 export function OwnParagraphMenu(props: {
@@ -24,9 +25,10 @@ export function OwnParagraphMenu(props: {
       scroller={props.scroller}
       disabled={props.disabled}
       unitAt={(index) => units.at(index)}
-      actions={({ unit: { id } }) => [
+      actions={({ unit, unit: { id } }) => [
         { name: text('reader.chosen.note'), icon: MessageSquarePlus, act: () => actions.write(id) },
         { name: text(stars.has(id) ? 'reader.unstar' : 'reader.star'), icon: Star, act: () => stars.toggle([id]) },
+        isEditable(unit) && { name: text('reader.chosen.edit'), icon: Pencil, act: () => actions.edit(unit) },
       ]}
       highlight={({ unit, words }) =>
         canShare && isSaid(unit, unit)

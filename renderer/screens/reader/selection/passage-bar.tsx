@@ -1,4 +1,4 @@
-import { Copy, FileDown, MessageSquarePlus } from 'lucide-react'
+import { Copy, FileDown, MessageSquarePlus, Pencil } from 'lucide-react'
 import { type RefObject, useEffect, useEffectEvent, useState } from 'react'
 import { MAX_HIGHLIGHT_INPUT, type ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { useClient } from '../../../app/client-context.tsx'
@@ -15,6 +15,7 @@ import type { Copying } from '../copy/use-copy.tsx'
 import type { SelectedUnit } from '../markdown-text.ts'
 import type { Stars } from '../stars.ts'
 import { isSaid } from '../transcript/answers.ts'
+import { isEditable } from '../transcript/edits.ts'
 import { isDialogOpen } from '../use-keys.ts'
 import { type Passage, passageIn } from './passage.ts'
 import css from './selection-bar.module.css'
@@ -104,6 +105,7 @@ export function PassageBar(props: {
   if (!selected || props.hidden) return null
   const ids = selected === 'all' ? [] : selected.units.map(({ unit }) => unit.id)
   const [first] = ids
+  const only = selected !== 'all' && selected.units.length === 1 ? selected.units[0]?.unit : undefined
   const highlight = selected !== 'all' && asHighlight(selected.units, selected.cut)
   function clear(): void {
     document.getSelection()?.removeAllRanges()
@@ -141,6 +143,18 @@ export function PassageBar(props: {
             <MessageSquarePlus {...icon} />
             <span>{text('reader.chosen.note')}</span>
           </Button>
+          {only && isEditable(only) && (
+            <Button
+              kind="quiet"
+              onClick={() => {
+                clear()
+                actions.edit(only)
+              }}
+            >
+              <Pencil {...icon} />
+              <span>{text('reader.chosen.edit')}</span>
+            </Button>
+          )}
           {props.canShare && <ShareButton label={text('social.share')} source={{ items: ids }} />}
           {props.canShare && highlight && (
             <ShareButton
