@@ -1,7 +1,7 @@
 /** Sending a correction, and adding a part to a post. */
 import { afterAll, expect, it } from 'vitest'
 import { textOf } from '../../node-core/contract/social/post.ts'
-import { fill, loaded, openApp, press, screen, shows, waitFor, within } from '../kit/dom/app.ts'
+import { fill, loaded, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { importTurns } from '../kit/social/turns.ts'
@@ -72,6 +72,19 @@ it('adds a starred passage as a part, under the heading that the author writes',
   await shows('Blue skies', await screen.findByRole('region', { name: 'Recipients will see' }))
   await press('Add to the post')
   expect(await read(id)).toMatch(/## 2\. Blue skies\s+Air scatters light\.$/)
+})
+
+it('adds a part from the post’s menu', async () => {
+  const { id } = await twoChats()
+  const other = await importTurns(ada, ['Why is snow white?', 'Ice reflects every colour.'])
+  await ada.call('stars.add', { target: other.messages[1] as never })
+  await openApp(ada, `/post/${id}`)
+  await press('Post menu')
+  await user.click(await screen.findByRole('menuitem', { name: 'Add a part' }))
+  await press(/Ice reflects/)
+  await shows('Ice reflects every colour.', await screen.findByRole('region', { name: 'Recipients will see' }))
+  await press('Add to the post')
+  expect(await read(id)).toMatch(/Why is snow white\?\s+Ice reflects every colour\.$/)
 })
 
 it('says that a post takes only hiding once one of its chats is deleted', async () => {

@@ -1,4 +1,18 @@
-import { Bell, BellOff, Download, Flag, Link2, Pin, PinOff, SquarePen, Trash2, Undo2, Volume2, VolumeX } from 'lucide-react'
+import {
+  Bell,
+  BellOff,
+  Download,
+  Flag,
+  Link2,
+  ListPlus,
+  Pin,
+  PinOff,
+  SquarePen,
+  Trash2,
+  Undo2,
+  Volume2,
+  VolumeX,
+} from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
 import { type FeedItem, feed, MAX_PINS, type Reply } from '../../../node-core/contract/api/social/feed.ts'
@@ -27,6 +41,7 @@ import { saveFile } from '../save-file.ts'
 import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
+const AddPart = lazy(() => import('./updates/add-part.tsx'))
 const ReportDialog = lazy(() => import('./report-dialog.tsx'))
 
 interface Change {
@@ -52,6 +67,7 @@ function Menu({ post }: { post: FeedItem }) {
   const [enabled, setEnabled] = useState(false)
   const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
+  const [extended, setExtended] = useState<typeof edited>()
   const isMuted = useRead(feed['feed.thread'], { id, stored: true, limit: 1 }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
   const nodeAddress = useStatus().data?.address
@@ -61,6 +77,7 @@ function Menu({ post }: { post: FeedItem }) {
   const change = useWrite(async (call, { action }: Change) => await action(call), { confirm: (_, { words }) => words })
   const run = (action: Change['action'], words: string) => () => void (change.isPending || change.run({ action, words }))
   const edit = useWrite(shares['shares.get'], { reload: false, done: setEdited })
+  const addPart = useWrite(shares['shares.get'], { reload: false, done: setExtended })
 
   const copyLink = useWrite(
     async (call): Promise<string> => {
@@ -126,6 +143,9 @@ function Menu({ post }: { post: FeedItem }) {
           act: () => void edit.run({ share: id }),
         },
       mayAct &&
+        own &&
+        Boolean(post.extent?.units) && { name: text('updates.part'), icon: ListPlus, act: () => void addPart.run({ share: id }) },
+      mayAct &&
         mayPin && {
           name: text(post.pinned ? 'circles.unpin' : 'circles.pin'),
           icon: post.pinned ? PinOff : Pin,
@@ -165,6 +185,7 @@ function Menu({ post }: { post: FeedItem }) {
       />
       <Suspense>
         {edited && <ShareDialog initial={edited.source} share={edited} close={() => setEdited(undefined)} />}
+        {extended && <AddPart share={extended} shared={extended.source.items ?? []} close={() => setExtended(undefined)} />}
         {dialog === 'report' && <ReportDialog who={author.id} post={post} close={close} />}
         {dialog === 'revoke' && (
           <Confirm
