@@ -178,6 +178,15 @@ describe('a suggestion', () => {
     )
   })
 
+  it.each([
+    ['Please rewrite this email to my bank “Good morning Ian,\n\nI am away.”', 'Letters'],
+    ['Could you improve the layout of my plan? "Ongoing\n\nRent"', 'Could you improve the layout of my plan?'],
+    ['What does “ongoing” mean in a plan?', 'What does “ongoing” mean in a plan?'],
+  ])('does not end inside a quotation: %j', async (prompt, heading) => {
+    const chat = await importTurns(ada, [prompt, 'Here it is.'], { title: 'Letters', folder: fileFolder() })
+    expect(await described(chat.messages[1])).toMatchObject([{ heading }])
+  })
+
   it('is never a cut line', async () => {
     const long = `${'The orchard was quiet all day, '.repeat(10)}so call 030 1234567`
     const asking = `${long} today. Which of the old trees should be felled first?`
@@ -228,4 +237,15 @@ describe('a friend’s card', async () => {
   it('lists nothing under a content warning', async () => {
     expect(JSON.stringify(await received({ warning: 'Fruit' }))).not.toContain('Plums')
   })
+})
+
+it('marks the visible details of a post as soon as it is edited, although one of its chats is private', async () => {
+  const letter = await importTurns(ada, ['Write a letter.', 'Dear Mr Okafor,\n\nThank you.'], { folder: fileFolder() })
+  const source = headed([letter.messages[1], 'Letter'], [plums.messages[1], 'Plums'])
+  const { id: share } = await ada.call('shares.create', { ...source, policy: { link: true } })
+  const marked = async () => (await ada.call('shares.preview', { share })).uncertain.map(({ text }) => text)
+  const before = await marked()
+  expect(before.join()).toContain('Okafor')
+  await ada.call('projects.set-private', { conversations: [letter.id], private: true })
+  expect(await marked()).toEqual(before)
 })

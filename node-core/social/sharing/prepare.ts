@@ -291,9 +291,11 @@ export async function previewOf(
     return { ...prepared, highlight: chooseHighlight(prepared, given, earlier) }
   }
   // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
-  const rebuilt = await prepare(deps, call, given, old).catch(
-    ignoreErrors('not-found', 'conflict', 'private-conversation', 'too-large'),
-  )
+  // Without the conversation, the sent content still shows which details are visible.
+  const unreadable = ignoreErrors('not-found', 'conflict', 'private-conversation', 'too-large')
+  const rebuilt =
+    (await prepare(deps, call, given, old).catch(unreadable)) ??
+    (await prepareEdit(deps, open, call, given, share, true).catch(unreadable))
   if (rebuilt?.digest === old.digest) return { ...rebuilt, highlight: highlightIn(rebuilt.content, chosenRange(old.highlight)) }
   const { content, highlight } = await wholeOf(open, call.account, share.id, old)
   const parts = { shared: content.units.length, total: content.units.length }

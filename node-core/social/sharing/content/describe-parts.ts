@@ -26,13 +26,16 @@ const refersBack =
 
 const SHORT_FOLLOW_UP = 60
 const courtesy = /^(?:Thank(?:s| you)|Yes(?: please)?|H(?:ey|i|ello)(?: \p{L}+)?|Great|Brilliant|Perfect)[.,!]+\s+(?=\p{Lu})/u
+/** Pasted text, such as a letter, starts in this line and continues in the next. */
+const openQuotation = /(?:^|\s)["“„«][^"“”»]*$/
 
 /** A prompt's first line, or else a sentence of it that asks. Neither is ever cut, because half a secret would not be detected. */
 function questionIn(prompt: string): string | undefined {
   const written = titleLineOf(prompt)?.replace(courtesy, '') ?? ''
   const line = written.length <= 10 * MAX_HEADING_LENGTH ? stripMarkdown({ text: written, marks: [] }).text.trim() : ''
-  if (line.length <= MAX_HEADING_LENGTH) return isSlight(line) ? undefined : line
+  if (line.length <= MAX_HEADING_LENGTH && !openQuotation.test(line)) return isSlight(line) ? undefined : line
   return line
+    .replace(openQuotation, '')
     .split(/(?<=\p{Ll}{3}[.!?؟])\s+|(?<=[。？])/u)
     .find((one) => /[?؟？]$/.test(one) && one.length >= SHORTEST_QUESTION && one.length <= MAX_HEADING_LENGTH)
 }
