@@ -22,3 +22,11 @@ it('is released by saving it again after its conversation was deleted', async ()
   await hides('Held back: conversation deleted')
   await shows('Scheduled')
 })
+
+it('is not called shared in its conversation', async () => {
+  const { id: conversation } = await ada.call('library.capture', { title: 'Quinces', text: 'Bake them slowly.' })
+  await ada.call('shares.create', { items: [conversation], policy: { public: true, starts: Date.now() + DAY } })
+  await openApp(ada, `/c/${conversation}`)
+  await shows('Scheduled · Public')
+  await hides('Shared: Public')
+})

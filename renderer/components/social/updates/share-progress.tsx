@@ -65,13 +65,12 @@ function ShareProgress({ share, items, updated }: ProgressProps) {
   const behind = isCurrent || isBeingSent ? undefined : preview
   const ready = following && isReady(following) && following.waiting?.digest === behind?.digest ? following : undefined
   const corrects = behind && correctsOf(behind)
+  const sharedAs = !share.conversation ? 'updates.shared.several' : share.picked ? 'updates.shared.picked' : 'updates.shared'
   return (
     <div className={css.row}>
       <span className={css.soft}>
         <Link href={`/shares/${id}`}>
-          {text(!share.conversation ? 'updates.shared.several' : share.picked ? 'updates.shared.picked' : 'updates.shared', {
-            audience,
-          })}
+          {share.state === 'active' ? text(sharedAs, { audience }) : `${text(`social.state.${share.state}`)} · ${audience}`}
         </Link>
         {messages !== undefined && ` · ${text('library.messages', { count: messages })}`}
         {isFollowed && ` · ${text((preview ? behind : following.waiting) ? 'updates.waiting' : 'updates.following')}`}
