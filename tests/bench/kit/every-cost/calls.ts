@@ -24,10 +24,31 @@ const inputFor = (schema: Method['input'], values: Record<string, unknown>): Rec
 
 function valuesOf({ conversation, message, unit, project, note, run, circle, chat, posts: [post], did, friend }: Account) {
   return {
-    ...{ conversation, conversations: [conversation], items: [conversation], message, unit, project, note, import: run },
-    ...{ circle, chat, post, id: post, share: post, place: `post:${post}`, index: 0 },
-    ...{ did, person: friend.did, peer: friend.did, who: friend.address },
-    ...{ q: QUERY, query: QUERY, until: Date.now(), path: 'a.js', text: sentence(3), title: 'A snippet' },
+    conversation,
+    conversations: [conversation],
+    items: [conversation],
+    message,
+    unit,
+    project,
+    note,
+    import: run,
+    circle,
+    chat,
+    post,
+    id: post,
+    share: post,
+    place: `post:${post}`,
+    index: 0,
+    did,
+    person: friend.did,
+    peer: friend.did,
+    who: friend.address,
+    q: QUERY,
+    query: QUERY,
+    until: Date.now(),
+    path: 'a.js',
+    text: sentence(3),
+    title: 'A snippet',
   }
 }
 
