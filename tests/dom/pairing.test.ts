@@ -4,7 +4,7 @@ import { makeDeviceKeys } from '../../renderer/device/key.ts'
 import { awaitConfirmation, claim } from '../../renderer/device/pairing.ts'
 import { storeInMemory } from '../../renderer/stored-value.ts'
 import { forTest } from '../kit/cleanup.ts'
-import { fill, hides, navigate, openApp, openSetting, press, screen, shows, user } from '../kit/dom/app.ts'
+import { fill, hides, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
@@ -64,7 +64,7 @@ it('asks for a code on a second phone that reuses the link', async () => {
 })
 
 it('shows the pairing’s code, and refuses the phone on “Deny”', async () => {
-  await openSetting(node, 'Pair a device')
+  await openApp(node, '/settings/devices')
   await press('Pair a device')
   const dialog = await screen.findByRole('dialog')
   await shows(/[A-Z2-7]{4}-[A-Z2-7]{4}/, dialog)
@@ -76,7 +76,7 @@ it('shows the pairing’s code, and refuses the phone on “Deny”', async () =
 })
 
 it('warns of a device that was approved elsewhere until the user acknowledges it, and can rename it', async () => {
-  await openSetting(node, 'Pair a device')
+  await openApp(node, '/settings/devices')
   const devices = location.pathname
   await navigate('/help')
   const { pairing: id, link } = await node.call('pairings.create', {})

@@ -22,7 +22,11 @@ const ofEntries = recentMap<Position>(50)
 const ofTab = tabPositions('reader', 50)
 
 const nameOf = (path: UnitSource): string => ('shared' in path ? path.shared : `${path.conversation} ${path.leaf ?? ''}`)
-const entryOf = (path: UnitSource): string => `${pageEntry() ?? ''} ${nameOf(path)}`
+/** Without the Navigation API, the fragment keeps a link to a reply from opening at the position of an earlier visit. */
+function entryOf(path: UnitSource): string {
+  const entry = pageEntry()
+  return entry === undefined ? ` ${nameOf(path)}${location.hash}` : `${entry} ${nameOf(path)}`
+}
 
 /** The saved position of a history entry. */
 export function positionOfEntry(entry: string): Position | undefined {
