@@ -14,6 +14,7 @@ import { setUpWith } from '../kit/requires.ts'
 const size = { width: 390, height: 844 }
 let page: Page
 let post: string
+let chat: string
 setUpWith('chromium', async (cleanup) => {
   const machine = cleanup.use(await newMachine())
   const path = join(machine.folder, 'tides.md')
@@ -26,6 +27,7 @@ setUpWith('chromium', async (cleanup) => {
   await machine.done(['profile', 'set', '--handle', 'ada'])
   const { call } = socketClient(socketOf(machine), undefined)
   const items = (await call('conversations.list', {})).items.map(({ id }) => id)
+  chat = items[0]
   for (let n = 0; n < 8; n++) post = (await call('shares.create', { items, comment: `Post ${n}`, policy: { public: true } })).id
   const browser = cleanup.use(await launchChromium())
   const permissions = ['clipboard-read', 'clipboard-write']
@@ -129,7 +131,7 @@ it('shows only a post’s own two bars, between which the keyboard of iOS leaves
   await showOnly(0, size.height)
 })
 
-it('offers Reply, Highlight and Copy for a tapped item of a list', async () => {
+it('offers Reply, Quote and Copy for a tapped item of a list', async () => {
   await open(`/post/${post}`)
   const item = page.getByRole('feed').getByRole('listitem').filter({ hasText: 'dusk' })
   await item.tap()
@@ -140,7 +142,7 @@ it('offers Reply, Highlight and Copy for a tapped item of a list', async () => {
   // Toasts stay clear of the reply field.
   await bottomOf(page.locator('[class*="toasts"]')).toBeLessThan(size.height / 2)
   await item.tap()
-  await tap('Share as highlight', 'menuitem')
+  await tap('Quote', 'menuitem')
   await page.getByRole('dialog').getByText('dusk').first().waitFor()
   await layers().toBe(1)
   await page.goBack()
@@ -158,6 +160,15 @@ it('quotes a formula once in the menu of its paragraph', async () => {
   expect(await page.getByRole('menu').locator('p').textContent()).toBe('It is x metres.')
   await layers().toBe(1)
   await page.goBack()
+})
+
+it('edits a tapped paragraph of the user’s own chat', async () => {
+  await open(`/c/${chat}`)
+  await page.getByRole('feed').getByText('Twice a day.').tap()
+  await tap('Edit', 'menuitem')
+  await page.getByRole('textbox', { name: 'Your version' }).getByText('Twice a day.').waitFor()
+  await tap('Cancel')
+  await page.getByRole('textbox', { name: 'Your version' }).waitFor({ state: 'detached' })
 })
 
 it('adds a copied answer with the Paste button', async () => {
