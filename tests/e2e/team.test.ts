@@ -73,7 +73,7 @@ it('shows the sessions that one member shared in one review on another member’
   await expect.poll(() => bo.page.evaluate(() => navigator.clipboard.readText())).toBe(`${bo.node.origin}/post/${id}`)
 
   await bo.page.goto(`${bo.node.origin}/projects/${ofBo}?tab=team`)
-  await bo.page.getByRole('switch').click()
+  await bo.page.getByRole('checkbox').click()
   await expect.poll(async () => (await bo.call('projects.get', { project: ofBo })).assistantsSearchCircle).toBe(true)
   await using agent = await startMcp(bo.machine)
   await expect.poll(() => agent.call('search_shared', { query: 'tax' })).toContain(id)
