@@ -23,7 +23,7 @@ export interface LinkDeps {
 const CONNECTED_MS = 60_000
 
 type Line = Omit<Link, 'name'>
-/** What waits matters most, then what is connected. */
+/** Ranks lines with a waiting delivery first, and open connections second. */
 const rankOf = ({ waiting, connected, path }: Line): number => (waiting ? 0 : connected ? 1 : path ? 2 : 3)
 const pictured = <T extends Line>(all: readonly T[]): T[] => all.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_PICTURED)
 /** A change of state does not move an entry. */

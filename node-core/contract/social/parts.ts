@@ -48,7 +48,7 @@ function partsOf(units: readonly (Named & Pick<PostUnit, 'text' | 'model'>)[]): 
   return parts
 }
 
-/** What a card says about a post's parts. A part without a heading is named by its first words. */
+/** The summary of a post's parts on its card. A part without a heading is named by its first words. */
 export function summarizeParts(units: readonly PostUnit[]): PartsSummary | undefined {
   const parts = partsOf(units)
   if (parts.length === 0) return undefined

@@ -34,7 +34,7 @@ export function PartList({ review: { source, change, preview, editing }, initial
   const numbered = headings.filter((_, index) => shared?.has(index) ?? true)
 
   function rename(heading: PartHeading, written: string): void {
-    // What is typed into an empty field no longer repeats the prompt.
+    // A heading that is typed into an empty field is not linked to the prompt.
     const from = written && sentHeading(heading, omit) ? heading.from : undefined
     change({ headings: headings.map((one) => (one === heading ? { ...one, text: written, from } : one)) })
   }

@@ -22,7 +22,7 @@ const MAX_LISTED = 20
 
 interface Props {
   share: Share
-  /** What the post is made from. */
+  /** The ids of the items that the post already has. */
   shared: readonly string[]
   close(): void
 }

@@ -1,4 +1,4 @@
-/** What an update does to the text that readers already have. */
+/** Shows an update's changes to the text that readers already have. */
 import { diffWords } from 'diff'
 import { useMemo } from 'react'
 import type { UpdatePreview } from '../../../../node-core/contract/api/social/share-updates.ts'
