@@ -305,7 +305,7 @@ export interface Config extends Settings {
   readonly credentialsDirectory: string | undefined
   readonly deviceName: string
   readonly deviceKind: 'desktop' | 'server'
-  /** A container's files usually end with it. */
+  /** Files in a container are usually lost when the container is removed. */
   readonly isInContainer: boolean
   readonly version: string
   readonly agentFolders: AgentFolders

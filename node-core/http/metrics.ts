@@ -13,7 +13,8 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1
 
 /**
  * By default the event loop's delay is sampled every 10 ms and its utilization every 100 ms, which would keep an idle machine
- * awake. Neither has a switch, so their timers get the longest interval. The first is replaced, and the second is removed.
+ * awake. Neither has a switch, so their timers get the longest interval. The delay's gauges are replaced,
+ * and the utilization's metrics are removed.
  */
 function collectProcessMetrics(): void {
   collectDefaultMetrics({

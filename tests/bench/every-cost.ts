@@ -14,7 +14,7 @@ import { readOptions } from './kit/options.ts'
 import { afterIdleWork, quiet } from './kit/stored.ts'
 
 const MAX_GROWTH = 3
-/** The growth of a cheaper call is mostly noise. */
+/** Only calls that cost at least this much are judged. Below it, growth is mostly noise. */
 const JUDGED_FROM_MS = 10
 const QUIET = { stepMs: 10, usedMs: 0.5, steps: 300 }
 const { size, seed, rounds } = readOptions({ size: 500, seed: 7, rounds: 5 })

@@ -19,7 +19,7 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
   const idsOf = ({ did }: User): string[] => acknowledged.get(did) ?? []
   /** The status, Retry-After and body of every refused write. */
   const refusals: { user: User; answer: string }[] = []
-  /** The errors of connections that broke. Those acknowledge nothing. */
+  /** The errors of connections that broke. Their writes do not count as acknowledged. */
   const broken: string[] = []
   let stopped = false
   const loops = users.map(async (user) => {

@@ -22,7 +22,7 @@ let isReading = true
 let reading: Promise<void>
 const failedReads: string[] = []
 
-/** Public pages are routed by their path, and the node's description by nothing. */
+/** Reads public pages, which are routed by their path, and the node's description, which any process can serve. */
 async function keepReading(): Promise<void> {
   while (isReading)
     for (const path of ['/@user0', `/actor/${users[1]?.did}/did.json`, '/.well-known/vivim']) {

@@ -79,7 +79,7 @@ it('brings a removed part back with Undo, and keeps what was typed meanwhile', a
   expect((await send()).headings).toEqual([`## 1. ${questionOn('apples')}`, '## 2. Wine'])
 })
 
-it('drops a suggested title when the turn that it stands for is left out', async () => {
+it('drops a suggested heading when the turn that it came from is left out', async () => {
   await openApp(ada, '/')
   await press('List options')
   await press('Select')

@@ -19,7 +19,7 @@ it('says in the introduction that a chat is stored on the operator’s server', 
   expect(document.body.textContent).not.toContain('It stays on this computer')
 })
 
-it('does not say in the status that VIVIM runs at no address', async () => {
+it('omits the server’s listening address from the Status page', async () => {
   await openApp(bo, '/settings/status')
   await shows('Who can reach you')
   await loaded()
@@ -31,7 +31,7 @@ it('gets no address on the operator’s own network in the overview', async () =
   expect(JSON.stringify(await bo.call('overview.get', {}))).not.toContain(`"address":"${ada.url}`)
 })
 
-it('says that nobody has a mistyped username', async () => {
+it('says that no such user exists when a username is mistyped', async () => {
   await openApp(bo, '/people')
   await press('Add a friend')
   await fill(screen.findByRole('textbox', { name: /type the username/ }), 'adda')

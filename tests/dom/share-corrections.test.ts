@@ -87,7 +87,7 @@ it('adds a part from the post’s menu', async () => {
   expect(await read(id)).toMatch(/Why is snow white\?\s+Ice reflects every colour\.$/)
 })
 
-it('says that a post takes only hiding once one of its chats is deleted', async () => {
+it('says that the author can only hide more of a post once one of its chats is deleted', async () => {
   const { id, second } = await twoChats()
   await openApp(ada, `/shares/${id}`)
   await shows('Up to date')

@@ -23,7 +23,7 @@ it('is released by saving it again after its conversation was deleted', async ()
   await shows('Scheduled')
 })
 
-it('is not called shared in its conversation', async () => {
+it('labels a scheduled share “Scheduled” in its conversation, and not “Shared”', async () => {
   const { id: conversation } = await ada.call('library.capture', { title: 'Quinces', text: 'Bake them slowly.' })
   await ada.call('shares.create', { items: [conversation], policy: { public: true, starts: Date.now() + DAY } })
   await openApp(ada, `/c/${conversation}`)

@@ -10,7 +10,7 @@ vi.setConfig({ testTimeout: 240_000 })
 
 const repliesAt = (node, id) => expect.poll(async () => (await node.call('feed.thread', { id, stored: true })).replies)
 
-it('keeps a thread with an edit and a pin whole beside a node on the release', async (context) => {
+it('loses nothing of a thread with an edit and a pin when one node runs the previous release', async (context) => {
   await requires(context, 'release')
   await using old = await userOn(await releasedMachine(), 'old')
   await using ada = await socialNode({ handle: 'ada' })

@@ -8,7 +8,7 @@ import { DAY } from '../network/simulator/chance.ts'
 
 const { circle, post, start, startOnline } = await prepareVisits()
 
-it('brings a pin, its end and an edit whose mail has expired', async () => {
+it('catches up on a pin, an unpin and an edit after their mail has expired', async () => {
   await using world = await start()
   const { ada, bo, cy, visit, visits } = world
   const [decided, undone] = await visit(ada, async () => [await post(ada), await post(ada)])
@@ -35,7 +35,7 @@ it('brings a pin, its end and an edit whose mail has expired', async () => {
   expect(await outcomes()).toEqual([undefined, 'Tuesday'])
 })
 
-it('supplies a pin only to a reader who keeps pins and lacks this one', async () => {
+it('supplies a pin only to a reader whose node supports pins and lacks this pin', async () => {
   await using world = await startOnline(3)
   const [ada, bo, cy] = world.machines
   const id = await world.publish(ada, 'Hello', { circles: [circle] })

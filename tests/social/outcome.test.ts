@@ -173,7 +173,7 @@ describe('pinning a reply as the outcome', () => {
       })
   })
 
-  it('is no edit of the post', async () => {
+  it('does not change the post or notify its readers', async () => {
     const { id, bos } = await thread()
     const state = async () => [
       (await ada.call('shares.get', { share: id })).updated,
@@ -206,7 +206,7 @@ describe('pinning a reply as the outcome', () => {
     await expectOutcome(id, 'Monday')
   })
 
-  it('ends with an edit, even if a later edit restores the text', async () => {
+  it('ends when the reply is edited, even if a later edit restores the text', async () => {
     const { id, bos } = await thread()
     await pin(bos)
     for (const text of ['Never', 'Monday']) {
@@ -231,7 +231,7 @@ describe('pinning a reply as the outcome', () => {
   it.each([
     ['writer', bo],
     ['author', ada],
-  ])('ends without leaving its hash when the %s deletes the reply', async (_, node) => {
+  ])('removes the pin and its hash when the %s deletes the reply', async (_, node) => {
     const { id, bos } = await thread()
     await pin(bos)
     await delivered(node.call('feed.delete-reply', { id: bos }))
@@ -255,7 +255,7 @@ describe('pinning a reply as the outcome', () => {
     await expectOutcome(id, undefined)
   })
 
-  it('is open only to the post’s author', async () => {
+  it('is refused to everyone but the post’s author', async () => {
     const { id, bos } = await thread()
     for (const method of ['feed.pin-reply', 'feed.unpin-reply'] as const)
       expect(await refusal(bo.call(method, { id: bos }))).toBe('forbidden')
@@ -280,7 +280,7 @@ describe('pinning a reply as the outcome', () => {
     await expectOutcome(id, 'Monday')
   })
 
-  it('comes in the answer to a reader who opens the thread', async () => {
+  it('is sent to a reader who opens the thread', async () => {
     const { id, bos } = await thread({ public: true })
     await pin(bos)
     const answer = await cy.delivery.request(cy.did, ada.did, threadRequest, { post: id, have: [] })

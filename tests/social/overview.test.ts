@@ -27,7 +27,7 @@ it('gives a friend’s name and last path, without a time or an address', async 
   expect(await friendsOf(ada)).toEqual([{ id: bo.did, name: 'bo', connected: false, path: 'direct', waiting: null }])
 })
 
-it('marks a message that waits until the friend has it', async () => {
+it('shows a message as waiting until the friend has it', async () => {
   const { ada, bo } = await twoFriends()
   await bo.stop()
   await write(ada, bo)
@@ -45,7 +45,7 @@ it('shows a message that is in a friend’s mailbox', async () => {
   await soon(() => friendsOf(ada)).toMatchObject([{ path: 'mail', waiting: 'mailbox' }])
 })
 
-it('takes no path from presence', async () => {
+it('records no delivery path for a presence update', async () => {
   const { ada, bo } = await twoFriends()
   const circle = await circleOf(ada, 'Bakers', [bo])
   await bo.call('presence.set', { circles: [circle] })
@@ -57,7 +57,7 @@ it('takes no path from presence', async () => {
   expect(sent).not.toHaveBeenCalled()
 })
 
-it('asks no friend for a profile that is a day old', async () => {
+it('does not refresh a friend’s profile, even if it is a day old', async () => {
   let ahead = 0
   const { ada, bo } = await twoFriends({ clock: { ...systemClock, now: () => Date.now() + ahead } })
   const request = vi.spyOn(ada.delivery, 'request')

@@ -75,7 +75,7 @@ describe('an imported library', () => {
     expect(await work()).toEqual({ pending: 0, files: [], commits: [], tokens: [] })
   })
 
-  it('finds what remains of a chat after a message and a deletion, without reading the other messages', async () => {
+  it('lists a chat’s remaining copies without reading unrelated messages again', async () => {
     const { id: chat } = await ada.call('chats.open', { who: bo.address })
     for (let n = 0; n < 20; n++) await ada.call('chats.send', { chat, text: `Hello ${n}` })
     const remains = () => ada.call('conversations.remains', { conversations: [chats[0]] })
@@ -98,7 +98,7 @@ describe('a member of a circle', () => {
     expect(await topics()).toEqual(before)
   })
 
-  it('adds a new post to the space that posts take, without reading the others again', async () => {
+  it('counts a new post’s storage without reading the other posts again', async () => {
     const storage = () => bo.call('feed.storage', {})
     const [before] = (await storage()).items
     await publish(ada, 'One more', { circles: [circle] })

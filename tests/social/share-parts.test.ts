@@ -58,12 +58,12 @@ describe('headings', () => {
     ])
   })
 
-  it('go with a part that is left out', async () => {
+  it('are dropped when their part is left out', async () => {
     const source = headed([plums.messages[1], 'Plums'], [bees.messages[3], 'Swarms'])
     expect(await textsOf({ ...source, omit: [plums.messages[1]] })).toEqual(['## 1. Swarms', 'With a box.'])
   })
 
-  it('keep the first conversation’s title from naming the others', async () => {
+  it('leave a post from several conversations without a default title', async () => {
     expect((await preview(headed([plums.id, 'A'], [bees.id, 'B']))).content.title).toBeUndefined()
     expect((await preview(headed([bees.messages[1], 'A'], [bees.messages[3], 'B']))).content.title).toBe('Beekeeping')
   })
@@ -187,7 +187,7 @@ describe('a suggestion', () => {
     expect(await described(chat.messages[1])).toMatchObject([{ heading }])
   })
 
-  it('is never a cut line', async () => {
+  it('is never a truncated line', async () => {
     const long = `${'The orchard was quiet all day, '.repeat(10)}so call 030 1234567`
     const asking = `${long} today. Which of the old trees should be felled first?`
     const { messages } = await importTurns(ada, [long, 'Yes.', asking, 'The pear.'], { title: 'New chat' })

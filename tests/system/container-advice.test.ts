@@ -1,4 +1,4 @@
-/** What the commands advise in a pod, whose files end with it. */
+/** What the commands advise in a pod, whose files are lost when the pod is removed. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'

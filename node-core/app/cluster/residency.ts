@@ -14,7 +14,7 @@ const TICKS_PER_LEASE = 2
 /** The time that running requests have to finish in a planned stop. Their accounts' new requests wait meanwhile. */
 const STOP_GRACE_MS = 10_000
 const STOP_POLL_MS = 10
-/** Accounts that a stop closes at a time, besides those for which a request waits. */
+/** How many accounts a stop closes at a time. An account for which a request waits is closed out of turn. */
 const STOP_BATCH = 16
 
 /**
@@ -51,7 +51,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   const uses = new Map<Did, Use>()
   /** Requests in progress that address no account. */
   const unaddressed = new Set<() => void>()
-  /** Set by a planned stop. Aborts when running requests are no longer waited for. */
+  /** Set by a planned stop. Aborts when the stop no longer waits for running requests. */
   let grace: AbortSignal | undefined
   const tasks = store.scheduler.scope('managing open accounts')
 
@@ -92,7 +92,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
     if (membership.isSettled()) await adopt()
   }
 
-  /** Closes an account once its running requests have finished. A request that may have created it counts too. */
+  /** Closes an account once its running requests have finished. Also waits for requests without an account, which may have created this one. */
   async function handOver(did: Did, deadline: AbortSignal): Promise<void> {
     const isBusy = (): boolean => Boolean(uses.get(did)?.holds.size) || unaddressed.size > 0
     while (keyring.has(did) && isBusy() && !deadline.aborted) await setTimeout(STOP_POLL_MS)
@@ -125,7 +125,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   return {
     /**
      * Opens an account and keeps it open until the returned function is called. `cut` is called if its lease is lost.
-     * During a stop it waits until the account has left. Errors: `HeldElsewhere`, `not-found`, `unavailable`.
+     * During a stop, the call waits until the account is handed over. Errors: `HeldElsewhere`, `not-found`, `unavailable`.
      */
     async hold(did: Did | undefined, cut: () => void): Promise<() => void> {
       if (!did) {

@@ -1,4 +1,4 @@
-/** Collects what the overview is derived from. Invariant: it only reads, so that looking at the overview sends nothing. */
+/** Collects the facts for the overview. Invariant: it only reads, so looking at the overview sends nothing. */
 import type { ContextWith } from '../../base/feature.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { RouteCheck } from '../../contract/api/network-check.ts'

@@ -19,14 +19,14 @@ export interface LinkDeps {
   storedName(account: Did, id: string): Promise<string>
 }
 
-/** A phone that has made a request this lately counts as connected. */
+/** A phone counts as connected for this long after its last request. */
 const CONNECTED_MS = 60_000
 
 type Line = Omit<Link, 'name'>
 /** Ranks lines with a waiting delivery first, and open connections second. */
 const rankOf = ({ waiting, connected, path }: Line): number => (waiting ? 0 : connected ? 1 : path ? 2 : 3)
 const pictured = <T extends Line>(all: readonly T[]): T[] => all.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_PICTURED)
-/** A change of state does not move an entry. */
+/** Entries are shown by name, so that they stay in place when their state changes. */
 const byName = (a: Link, b: Link): number => a.name.localeCompare(b.name)
 
 export async function readLinks(

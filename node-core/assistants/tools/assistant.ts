@@ -168,7 +168,7 @@ export function createAssistant(
     }
   }
 
-  /** Someone waits for an assistant as for the window, so background work such as the scan for credentials pauses. */
+  /** Pauses background work, such as the scan for credentials, because a user is waiting for the assistant's answer. */
   const run: typeof runTool = (...call) => foreground.run(() => runTool(...call))
 
   async function authenticate({ headers, hostName }: FastifyRequest, reply: FastifyReply): ReturnType<Tokens['verify']> {

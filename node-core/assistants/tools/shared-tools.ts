@@ -109,7 +109,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     return plain(bestFix(texts, query, (text) => text))
   }
 
-  /** The user's newest shares that have replies, by the time of their latest one. A card may lack it if someone is muted. */
+  /** The user's newest shares that have replies, ordered by their latest reply. Muting can hide that reply, and the share then comes first. */
   async function recentThreads(): Promise<{ id: string; latest: number }[]> {
     const { items } = await call('feed.list', { person: (await call('account.get', {})).did, limit: RECENT_SHARES })
     return items

@@ -50,7 +50,7 @@ it('reads one row after one record has changed', async () => {
   expect(queries.mock.settledResults.flatMap(({ value }) => value)).toHaveLength(1)
 })
 
-it('decrypts nothing again after a commit that may have changed anything', async () => {
+it('does not decrypt unchanged records again after a commit that names no keys', async () => {
   await using store = await testStore()
   const { records } = contextOf(store)
   await fill(records)

@@ -48,7 +48,7 @@ interface UpdateOptions {
   subject?: string
 }
 export interface Records extends RecordReader, Derived, Pick<Memo, 'cached'> {
-  /** Call it after each commit to the log, with what its `CommitListener` is given. */
+  /** Call this after each commit to the log, with the values that the log passes to a `CommitListener`. */
   invalidate(changed: readonly ChangedRecord[] | undefined, libraryOnly?: boolean): void
   /**
    * Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild, and while a rule

@@ -19,7 +19,7 @@ it('keeps only the newest megabyte of a log file', () => {
   expect(readFileSync(file, 'utf8')).toContain('"line":299')
 })
 
-it('writes a line that reports no failure', () => {
+it('writes an info line, such as that of a finished backup', () => {
   const { file, log } = newLog()
   log.info({ operation: 'backup' }, 'backup finished')
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ operation: 'backup', msg: 'backup finished' })

@@ -26,7 +26,7 @@ export async function runThin(line: readonly string[], folder: string, signal: A
     return given.hook === undefined ? undefined : await (await import('./hook.ts')).runHook(place, args, given.hook, signal)
   const forwarding = forwardingOf(args)
   const { isTTY, columns = 100 } = process.stdout
-  // The whole command tells the user once which programs read the library.
+  // Do not forward until the user has been told which programs read the library. Only the full program prints that notice.
   if (!forwarding || (forwarding === 'once' && isTTY && !existsSync(signalFiles(place.dataDirectory).saidReaders)))
     return undefined
 

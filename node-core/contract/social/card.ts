@@ -46,7 +46,7 @@ export function highlightOf(post: CardSource): Highlight | undefined {
   return (truncated && validCopy(post)) || highlightIn(content, chosenRange(highlight), truncated)
 }
 
-/** No single passage stands for a post with parts, unless its author chose one. */
+/** A post with parts is not represented by a single passage, unless its author chose the passage. */
 export const shownHighlight = (highlight: Highlight | undefined): Highlight | undefined =>
   highlight?.parts && !highlight.chosen ? undefined : highlight
 

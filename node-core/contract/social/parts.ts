@@ -34,7 +34,7 @@ interface Part {
   /** The index of its heading. */
   unit: number
   heading: string
-  /** The first that answers in it. */
+  /** The first assistant that answers in the part. */
   assistant: string | undefined
 }
 

@@ -31,7 +31,7 @@ export function isIncluded(
   return choices.every((choice) => include.includes(choice))
 }
 
-/** The text that is sent for a heading: none, once any of the prompt that it repeats is left out. */
+/** The text that is sent for a heading. Empty if the heading repeats a prompt that is partly or wholly left out. */
 export const sentHeading = ({ text, from }: Pick<PartHeading, 'text' | 'from'>, omit: readonly string[] = []): string =>
   from && omit.some((id) => id.startsWith(from)) ? '' : text
 

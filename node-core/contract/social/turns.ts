@@ -5,7 +5,10 @@ import type { PostExtent, PostUnit } from './post.ts'
 
 export const isPrompt = ({ first, role, step }: PostUnit): boolean => first === true && role === 'user' && !step
 
-/** Units before the first prompt, such as the rest of an answer, count as one turn. A summary is none, and a heading begins its part's first turn. */
+/**
+ * Units before the first prompt, such as the rest of an answer, count as one turn.
+ * A summary does not count, and a heading belongs to its part's first turn.
+ */
 export const countTurns = (units: readonly PostUnit[]): number =>
   units
     .filter((unit) => !isSummaryUnit(unit))

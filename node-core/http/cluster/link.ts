@@ -163,7 +163,7 @@ export function createLink(key: Buffer, logger: Logger) {
       }
     },
 
-    /** The first of these processes to answer that it is ready, or null. One that is stopping or has died does not. */
+    /** The address of the first process that reports itself ready, or null. A process that is stopping is not ready. */
     firstReady(addresses: readonly string[]): Promise<string | null> {
       const probe = async (address: string): Promise<string> => {
         const headers = { [HEADER]: JSON.stringify(internalHop) }

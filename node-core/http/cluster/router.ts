@@ -50,7 +50,7 @@ interface RouterDeps {
   streamRoutes: ReadonlySet<string>
   ofToken(token: string): Promise<Did | undefined>
   ofAnonymous(request: AnonymousRequest): Promise<Did | undefined>
-  /** Without an account, it keeps every account here during a stop, because the request may create one. */
+  /** A hold without an account delays the handover of every account during a stop, because its request may create an account. */
   hold(account: Did | undefined, cut: () => void): Promise<() => void>
   /** The address of another process that is ready, or null. */
   findSuccessor(): Promise<string | null>
@@ -64,7 +64,7 @@ interface RouterDeps {
 const MAX_HOPS = 8
 /** These concern no account, and have no rate limit that would bound the accounts that they open. */
 const unlimitedRoutes = ['/*', '/healthz', '/readyz']
-/** These describe the process that is asked. */
+/** These routes report on the process that receives the request. */
 const processRoutes = ['/healthz', '/readyz', '/metrics']
 const publicReads = /^\/(actor\/|@|\.well-known\/webfinger)/
 
@@ -133,7 +133,7 @@ export function createRouter(deps: RouterDeps): Router {
 
   /** Returns true if the request runs here. */
   async function place(request: FastifyRequest, reply: FastifyReply, account: Did | undefined, byContent: boolean) {
-    // During a stop, a second hold would wait for the first.
+    // Do not hold the account twice. During a stop, the second hold would wait for this same request to finish.
     if (addressed.has(request.raw) && [undefined, addressed.get(request.raw)].includes(account)) return true
     const holder = await hold(account, reply.raw, () => (reply.raw.headersSent || isStopping) && reply.raw.destroy())
     if (holder) proxy(request, reply, holder, byContent)

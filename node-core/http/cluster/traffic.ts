@@ -12,9 +12,9 @@ export interface Traffic {
   untilQuiet(): Promise<void>
 }
 
-/** Longer than the interval of HAProxy's health check, and than the way of a request whose sender has just read a lease. */
+/** Must exceed the interval of HAProxy's health check, and the time that a request forwarded by an old lease takes to arrive. */
 const QUIET_MS = 1500
-/** For a load balancer that keeps sending requests. */
+/** Ends the wait if a load balancer keeps sending requests. */
 const LIMIT_MS = 15_000
 const POLL_MS = 100
 

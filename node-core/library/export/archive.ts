@@ -29,7 +29,7 @@ export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: 
   }
 }
 
-/** Each piece costs a trip to zlib's thread, which takes longer than compressing a message. */
+/** Text is compressed in large pieces, because passing a piece to zlib's thread takes longer than compressing one message. */
 async function* inBatches(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let batch: Uint8Array[] = []
   let bytes = 0

@@ -7,7 +7,7 @@ import { idOf } from './ids.ts'
 import { MAX_DOCUMENTS } from './limits.ts'
 import type { CarriedFind } from './surroundings.ts'
 
-/** The least length at which a title counts as a quotation of the document. */
+/** The minimum length at which a title counts as a quotation of the document. */
 const QUOTING_TITLE = 12
 
 /** A document that is left out takes the copies of its code blocks with it, and a title that quotes it. */

@@ -97,7 +97,7 @@ const anyFacts = fc.record({
     .map((more) => peer(more).peer),
 })
 
-it('says that friends reach the user exactly if a row shows a route that works', () => {
+it('says that friends reach the user if and only if a row shows a route that works', () => {
   fc.assert(
     fc.property(anyFacts, (facts) => {
       const { tone, rows } = overview['overview.get'].output.parse(summarize({ ...off, ...facts }))

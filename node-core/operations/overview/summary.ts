@@ -88,7 +88,7 @@ function mailRow({ localUrl, mail, peer, web, hasNetwork, home }: NodeFacts): Ro
   if (mail.state === 'ready') return row('ready', address)
   if (!home && peer.relays.some(({ state, mailbox }) => state === 'connected' && mailbox)) return row('relay')
   if (mail.state === 'off') {
-    // Otherwise they would only be paused. “Connect over the internet” turns them on too.
+    // Offer mailboxes only if they would run. In the other modes, “Connect over the internet” turns them on.
     const wouldWork = peer.mode === 'internet' || peer.mode === 'manual' || peer.torOnly || isPublic(web)
     return row('off', null, wouldWork ? 'turn-on-mail' : null)
   }
@@ -108,7 +108,7 @@ function fediverseRow({ localUrl, username, profile, hasNetwork, home }: NodeFac
   return row(state === 'connecting' ? 'unchecked' : state, address)
 }
 
-/** The first route that works. Without one, the first that fails, and then who else can connect. */
+/** Names the first route that works, or else the first route that fails. Without any route, says who can connect locally. */
 function headlineOf({ server, peer, mail, fediverse }: Rows): Headline {
   if (server.state === 'stopped' || server.state === 'home' || server.state === 'home-away') return server.state
   const routes: [Headline, boolean][] = [

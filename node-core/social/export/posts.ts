@@ -15,7 +15,7 @@ interface Layout {
   title: string
   /** Where the Markdown files go: empty, or a path that ends with a slash. */
   folder: string
-  /** Where the attachments go, from `folder`. */
+  /** Where the attachments go, relative to `folder`. */
   attachments: string
   /** Adds each post as `ID.json`. */
   withJson: boolean

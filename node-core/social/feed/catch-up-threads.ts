@@ -25,7 +25,7 @@ const revisions = z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST
 const holdings = z.object({
   from: time,
   replies: revisions,
-  /** The pins, by their post. A node that omits this list keeps no pins, and would be sent them with every answer. */
+  /** The pins, by post. A node that omits this list stores no pins. It is sent none, or every answer would repeat them. */
   outcomes: revisions.optional(),
   /** The posts whose copy was removed. Their replies would otherwise be sent with every answer. */
   unwanted: z.array(z.string().max(ID_LENGTH)).max(LATEST).optional(),

@@ -10,7 +10,7 @@ import type { Outcome, ReplyBody, ThreadUpdate } from './messages.ts'
 import { isReply, isShareable, outcomeId, type Response, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
 
-/** Also covers what the text answers, because "Yes, this one" means something else under another passage. */
+/** The hash also covers the reply's parent and passage, because "Yes, this one" means something else under another passage. */
 export function hashOf({ text, warning = '', parent, passage }: ReplyBody): string {
   const place = passage ? [passage.edited, passage.unit, passage.start, passage.length] : []
   return hash('sha256', JSON.stringify([text, warning, parent?.id ?? '', place]))
@@ -32,7 +32,7 @@ export const pinOf = (post: StoredPost, { time, reply }: Outcome): Response => (
   ...(reply && { pinned: reply }),
 })
 
-/** The change that replaces the pin `before`, even if the clock has gone back. */
+/** Builds the change that replaces the pin `before`. Its time is always later, even if the clock has gone back. */
 export const nextOutcome = (before: Response | undefined, now: number, reply: Outcome['reply']): Outcome => ({
   time: Math.max(now, (before?.revision ?? 0) + 1),
   reply,

@@ -13,7 +13,7 @@ import { loggedPosts } from './timeline.ts'
 
 interface PostSize extends Pick<ReceivedPosts, 'circle' | 'bytes'> {
   blob: BlobId | undefined
-  /** Set once the package has arrived. It then stays for as long as its post. */
+  /** Set once the package has arrived. A package is kept as long as its post, so this size stays valid. */
   packageBytes?: number | undefined
 }
 

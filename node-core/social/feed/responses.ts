@@ -39,7 +39,7 @@ const response = z.object({
   /** For an own reply to a Fediverse account: their decision, and the URL at which other servers can check an approval. */
   approval: replyApproval.optional(),
   approvedBy: z.string().optional(),
-  /** For an outcome, until its pin ends. */
+  /** For an outcome: the pinned reply. Absent once the pin has ended. */
   pinned: pinnedReply.optional(),
 })
 export type Response = z.output<typeof response>

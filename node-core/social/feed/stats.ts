@@ -20,7 +20,7 @@ export interface PostStats extends ResponseCounts {
   latest: Excerpt[]
   /** The order of the replies, so that a page of the thread decrypts only its own. */
   cursors: readonly Cursor[]
-  /** The signed reply that the post's pin names. `body` has what decides whether the post's present audience may see it. */
+  /** The signed reply that the post's pin names. The fields in `body` decide whether the post's current audience may see the reply. */
   outcome: (Excerpt & { body: Pick<ReplyBody, 'public' | 'parent'> }) | undefined
 }
 

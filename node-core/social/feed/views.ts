@@ -287,7 +287,7 @@ export function createViews(deps: FeedDeps) {
     },
     replies: async (account: Did, post: string): Promise<Reply[]> =>
       await shownReplies(account, post, await responses.replies(account, post)),
-    /** The page is short if it would hold replies of hidden people. */
+    /** Replies of hidden people are left out, so a page can have fewer than `limit` replies. */
     async replyPage(
       account: Did,
       post: string,

@@ -25,7 +25,10 @@ import type { People } from './types.ts'
  */
 const passesBlock =
   /^people\.(unfollow|reject|block|report)$|^(circles?|consent|catch-up)\.|^reconcile\.summary$|^chats\.(update|join|leave)$|delete$/
-/** Their handlers refuse these from a blocked VIVIM account too, after answering with a rejection, or sending or applying a deletion. */
+/**
+ * Message types that reach their handler even from a blocked VIVIM account. The handler still refuses the message,
+ * but may first send a rejection, or send or apply a deletion.
+ */
 const answeredDespiteBlock = /^(people\.follow|feed\.(reply|thread))$/
 
 export function createPeople(

@@ -29,7 +29,7 @@ const commonItems: Merge<ShareSource['items']> = (own, other) => {
   return same?.length ? same : own?.some((item) => item.includes('-')) ? own : other
 }
 
-/** A heading that the other version lacks may have been changed or cleared there because it said too much. */
+/** Clears each heading that the other version lacks. The user may have changed it there because it revealed too much. */
 const commonHeadings: Merge<ShareSource['headings']> = (own, other) =>
   own?.map((heading) => (other?.some(({ text }) => text === heading.text) ? heading : { ...heading, text: '' }))
 

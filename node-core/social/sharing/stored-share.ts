@@ -33,7 +33,7 @@ const snapshot = z.object({
     pastEnd: z.boolean().optional(),
     /** The last shared message of each conversation that can grow. Absent in a share of a release up to 0.9.0. */
     lasts: z.array(messageId).optional(),
-    /** The units that are shared as the user had edited them. Absent like `lasts`. */
+    /** The units that are shared as the user had edited them. Absent in a share of a release up to 0.9.0. */
     edited: z.array(unitId).optional(),
     /** How much the importer had not understood when the user last saw a preview. */
     notUnderstood: count.optional(),

@@ -2,7 +2,7 @@ import { type ReactNode, useLayoutEffect } from 'react'
 import { useLocation } from 'wouter'
 import { useFirstPage } from './first-page.ts'
 
-/** Stands in for the first page of a user with friends, so that the library is not loaded on the way to the feed. */
+/** A placeholder for the first page of a user with friends, so that the library is not loaded on the way to the feed. */
 export default function NewsStart({ showLibrary, meanwhile }: { showLibrary(): void; meanwhile: ReactNode }): ReactNode {
   const [, go] = useLocation()
   const { wantsFeed, isLoading } = useFirstPage(true)

@@ -66,7 +66,7 @@ interface Props {
   initial: ShareSource
   share: Share | undefined
   circle?: string | undefined
-  /** Stands above the fields. */
+  /** Shown above the fields. */
   note?: ReactNode
   /** Called once the node has the share. The dialog may stay open, to hand out a link. */
   shared?: (() => void) | undefined

@@ -77,7 +77,7 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
     )
     if (wrong) throw new InputError(text('hosting.check.wrong'))
     const given = { code: String(form.get('code')) }
-    // An earlier attempt may have used up the code. Signing up finds that out.
+    // Try to sign up even if the code is invalid, because this user's earlier attempt may have used it up.
     const checked = await requestJson(fetch, hosting['hosting.check-code'], given).catch(ignoreErrors('invite-invalid'))
     if (checked?.circle) setInvited({ ...given, circle: checked.circle.name })
     else await finish(given)

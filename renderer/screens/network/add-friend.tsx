@@ -90,7 +90,7 @@ const bareHandle = (who: string): string | undefined => handle.safeParse(who.rep
 function lookUp(call: Call, who: string, host: string | undefined): Promise<{ id: string }> {
   return call(people['people.lookup'], { who }).catch((error: unknown) => {
     const bare = bareHandle(who)
-    // A handle with a dot was taken for a server's name.
+    // A handle with a dot is first looked up as a server's name, which fails with `peer-unreachable`.
     if (!host || !bare || !isVivimError(error, 'not-found', 'peer-unreachable')) throw error
     return call(people['people.lookup'], { who: `${bare}@${host}` })
   })

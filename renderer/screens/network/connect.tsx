@@ -46,7 +46,7 @@ export function ConnectConsent({ onAccepting = false }: { onAccepting?: boolean 
   )
 }
 
-/** Who can reach the user, and the one recommended way to become reachable. `offerOnly` is for a page that says the first. */
+/** Who can reach the user, and the one recommended way to become reachable. `offerOnly` shows only the recommendation. */
 export function ConnectOverInternet({ offerOnly = false }: { offerOnly?: boolean }) {
   const text = useText()
   const { data: status } = useNetworkStatus()
@@ -70,7 +70,7 @@ export function ConnectOverInternet({ offerOnly = false }: { offerOnly?: boolean
       </div>
     </>
   )
-  // A public address lets friends in, but does not reach those who have none.
+  // With a public address, friends can reach the user. Reaching friends who have no address still needs the network.
   const step = isConnected
     ? mode === 'off' && <Disclosure title={text('friends.connect.others')}>{offer}</Disclosure>
     : !isTrying && offer

@@ -23,7 +23,7 @@ export function markdownOf(chosen: readonly SelectedUnit[]): string {
   return `${trimEnd(out)}\n`
 }
 
-/** A title is text, so its signs are escaped. */
+/** A title is plain text, so Markdown characters in it are escaped. */
 export const titleLine = (title: string): string => `# ${escapeMarkdown(title.replace(/\s+/g, ' '))}`
 
 /** A standalone document with a title and speaker labels. */

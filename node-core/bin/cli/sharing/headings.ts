@@ -6,7 +6,7 @@ import type { NodeClient } from '../../client/client.ts'
 import { pluralize } from '../format.ts'
 import type { ShareValues } from './options.ts'
 
-/** One heading for each part of `source`. If it has no parts yet, each item is one. Undefined if the options ask for none. */
+/** One heading for each part of `source`. Without parts, each item becomes a part. Undefined if the options ask for no headings. */
 export async function headingsOf(
   node: NodeClient,
   values: ShareValues,

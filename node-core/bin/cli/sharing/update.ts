@@ -63,7 +63,7 @@ export function updateLines(preview: UpdatePreview): string[] {
   ]
 }
 
-/** Also says what sending the update would end. */
+/** Also warns if sending the update would end a hosted link or ask for consent again. */
 export async function previewUpdate(
   context: Context,
   node: NodeClient,

@@ -71,7 +71,7 @@ const invite = command({
     if (terminal.json) terminal.printJson(created)
     else {
       terminal.print(created.link)
-      if (circle) terminal.say('Whoever uses this link joins the circle as your friend, and gets your earlier posts in it.')
+      if (circle) terminal.say('Anyone who uses this link joins the circle as your friend, and gets your earlier posts in it.')
       if (created.link.startsWith('/')) terminal.say('This node has no public URL. Put its address in front of the link.')
     }
     return 0

@@ -28,7 +28,7 @@ export const statusCommand = command({
     const storage = await node.call('storage.get', {}, signal)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
     const { items: problems } = await node.call('problems.list', {}, signal)
-    // These two read the account's records. If those are damaged, the rest of the status must still say so.
+    // These two calls fail if the account's records are damaged. Continue, so that the status can report the damage.
     const overview = (await node.call('overview.get', {}, signal).catch(ignoreErrors())) ?? null
     const queue = await node.call('delivery.status', {}, signal).catch(ignoreErrors())
     const accounts = (await node.call('accounts.list', {}, signal)).items.length

@@ -1,4 +1,4 @@
-/** Keeps a share up with its conversations: new messages, corrections and further parts. */
+/** Updates a share from its conversations, with new messages, corrections and further parts. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { postId, postUnit } from '../../social/post.ts'

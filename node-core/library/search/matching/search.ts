@@ -282,7 +282,7 @@ async function bestOf(
     if (best.count === 0) continue
     for (const { score, document } of best.sorted()) places.push({ segment, document, score })
     least = places.sort((a, b) => b.score - a.score)[limit]?.score ?? least
-    // Ties stay, because their order depends on what is loaded.
+    // Keep equal scores. Ties can only be ordered once their hits are loaded.
     places = places.filter(({ score }) => score >= least)
   }
   const hits: (Place & { hit: Hit })[] = []

@@ -53,7 +53,10 @@ export async function queueStatus(
   return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
 }
 
-/** Where each recipient's unconfirmed messages are. `here` wins. It looks at the 500 recipients with the latest messages. */
+/**
+ * Where each recipient's unconfirmed messages wait. A recipient with messages in both places counts as `here`.
+ * Covers the 500 recipients with the latest messages.
+ */
 export async function waitingRecipients(
   { reader, accountOf }: ContextWith<'accountOf' | 'reader'>,
   queue: Queue,

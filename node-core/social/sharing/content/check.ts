@@ -10,7 +10,7 @@ import { knownNames } from '../known-names.ts'
 import { wordsOf } from '../words.ts'
 import type { AccountCall } from './select.ts'
 
-/** Finds from the unshared parts of the conversations, which may recur in the shared text. */
+/** Sensitive text that was found in the unshared parts of the conversations. It may recur in the shared text. */
 export interface Rest {
   /** The certain credentials of the whole conversations. */
   secrets: readonly string[]
@@ -29,7 +29,7 @@ export interface Checks {
   textsOnly?: boolean
   wait: ModelWait
   readNames(fields: readonly Field[], wait: ModelWait): ReturnType<ReadNames>
-  /** Finds from the unshared parts of the conversations. */
+  /** What was found in the unshared parts of the conversations. */
   rest?: Rest
 }
 export interface Finds

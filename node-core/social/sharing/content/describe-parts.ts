@@ -15,7 +15,7 @@ import { type AccountCall, conversationOf, type LibraryReads, selectUnits } from
 import { titleWithin } from './title.ts'
 
 const excerpt = { characters: 400, units: 20 }
-/** How far before a passage its prompt is sought. */
+/** How far to look back from a passage for its prompt. */
 const UNITS_BEFORE = 200
 /** A shorter sentence, such as “Can you help?”, needs the ones before it. */
 const SHORTEST_QUESTION = 30
@@ -29,7 +29,7 @@ const courtesy = /^(?:Thank(?:s| you)|Yes(?: please)?|H(?:ey|i|ello)(?: \p{L}+)?
 /** Pasted text, such as a letter, starts in this line and continues in the next. */
 const openQuotation = /(?:^|\s)["“„«][^"“”»]*$/
 
-/** A prompt's first line, or else a sentence of it that asks. Neither is ever cut, because half a secret would not be detected. */
+/** A prompt's first line, or else a question in that line. The text is never cut, because half a secret would not be detected. */
 function questionIn(prompt: string): string | undefined {
   const written = titleLineOf(prompt)?.replace(courtesy, '') ?? ''
   const line = written.length <= 10 * MAX_HEADING_LENGTH ? stripMarkdown({ text: written, marks: [] }).text.trim() : ''

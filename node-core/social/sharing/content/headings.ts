@@ -36,7 +36,7 @@ export const withPlainHeadings = (units: readonly PostUnit[]): PostUnit[] =>
 const plain = (text: string): string => text.replace(/[\s*_`]+/g, '')
 
 /**
- * Returns a function that tells whether a heading shows words that are hidden wherever `texts` have them. A heading can quote a
+ * Returns a function that tells whether a heading shows words that `texts` only contain in hidden form. A heading can quote a
  * piece of a hidden phrase or document, in which no rule finds anything.
  */
 export function hiddenQuoteCheck(texts: readonly Checked[]): (heading: Checked) => boolean {

@@ -14,7 +14,7 @@ interface Correction {
   sources: string[]
 }
 
-/** The library's side of a version. */
+/** How the units of a share's version relate to the library's units and the user's edits. */
 export interface Edits {
   unitIds: readonly (UnitId | null)[]
   /** For each unit that has an edit now: its text before the first edit. */
@@ -66,7 +66,7 @@ export function differenceOf(before: Version, after: Version, edits: Edits): Dif
   const { added, removed, isExtension } = compareUnits(shared, now)
   const isAdded = new Set(added)
   const corrections = correctionsIn(shared, now, edits).filter((one) => isAdded.has(one.after))
-  // An edit that only appends to the last paragraph looks like an answer that went on.
+  // Count every corrected unit as removed. Otherwise an edit that only appends would pass for an answer that has grown.
   const isRemoved = new Set([...removed, ...corrections.map((one) => one.before)])
   return {
     added: after.content.units.filter((_, at) => isAdded.has(now[at] as PostUnit)),

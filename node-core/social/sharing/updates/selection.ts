@@ -34,7 +34,7 @@ async function sourceOf(
   )
   return {
     ...source,
-    // A share of the active branch stays on whichever is active, so that an undone turn is noticed.
+    // A share of the active branch follows the active branch, so that an update notices an undone turn.
     leaf: source.leaf && (await isOnOtherBranch(source.leaf)) ? source.leaf : undefined,
     hidePersonal: source.hidePersonal || choices.hidePersonal,
     hideSecrets: source.hideSecrets || choices.hideSecrets,
@@ -42,7 +42,7 @@ async function sourceOf(
   }
 }
 
-/** The message after which picked messages were continued, if they were. */
+/** For a share of picked messages that updates have extended: the message after which the added messages start. */
 const continuedAfter = ({ selection }: Snapshot): MessageId | undefined => (selection.pastEnd ? selection.end : undefined)
 
 /** Releases up to 0.9.0 noted only how many units were shared. For several conversations, that does not tell where each ended. */
@@ -56,7 +56,7 @@ async function lastsOf(library: LibraryReads, call: AccountCall, old: Snapshot):
 
 const isWithin = (id: string, items: readonly string[]): boolean => items.some((item) => id === item || id.startsWith(`${item}-`))
 
-/** Appends `parts`. What a post without headings holds becomes its first part. Errors: `bad-request` and `too-large`. */
+/** Appends `parts`. If the post has no headings, its content becomes the first part. Errors: `bad-request` and `too-large`. */
 async function withParts(
   library: LibraryReads,
   call: AccountCall,
@@ -66,7 +66,7 @@ async function withParts(
 ): Promise<Plan> {
   const { items: picked = [] } = source
   const after = continuedAfter(old)
-  // Only picked messages of one conversation are continued, so those that updates have added become items.
+  // Updates extend picked messages only in a share of one conversation. Turn the messages that they added into items, to keep them.
   const shared = after ? (await selectUnits(library, call, source, after, until)).shared.flat() : []
   const continued = [...new Set(shared.flatMap(({ id, message }) => (isWithin(id, picked) ? [] : message)))]
   const held = [...picked, ...continued]

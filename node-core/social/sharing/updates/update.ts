@@ -44,7 +44,7 @@ export function updatable({ snapshot, draft }: StoredShare): Snapshot {
   return snapshot
 }
 
-/** Whether `text` has more, apart from stand-ins, than `shared`. */
+/** Whether `text` contains anything that `shared` does not, apart from stand-ins. */
 const revealsMore = (text = '', shared = ''): boolean => text.split(STAND_IN).some((part) => !shared.includes(part))
 
 /** The marks of the added units and their files, with the places that they have in an update's preview. */
@@ -174,7 +174,7 @@ export async function prepareUpdate(
     'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
   const { digest, omitted, parts, content, nameModel, otherLanguage, moreWords } = prepared
-  // Showing a hidden word again shows it in these too.
+  // A word that is no longer hidden also appears in the comment and the warning, so preview them too.
   const changedTexts = Object.fromEntries(
     (['comment', 'warning'] as const).flatMap((key) => (revealsMore(content[key], before[key]) ? [[key, content[key]]] : [])),
   )

@@ -16,7 +16,7 @@ interface Props {
   review: Review
   /** The parts that the dialog was opened with. */
   initial: readonly PartHeading[]
-  /** False in an edit, where selecting again would add what was written since. */
+  /** False while a sent post is edited. Moving a part selects its messages again, which would add those written since. */
   canArrange: boolean
 }
 
@@ -44,7 +44,7 @@ export function PartList({ review: { source, change, preview, editing }, initial
     setStatus(text('redaction.part.moved', { number: to + 1, count: headings.length }))
   }
   function remove(index: number): void {
-    // The pressed button is about to go, and the focus must stay in the list.
+    // The pressed button is about to disappear, and the focus must stay in the list.
     const rows = list.current?.children
     ;(rows?.[index + 1] ?? rows?.[index - 1])?.querySelector<HTMLElement>('button:last-of-type')?.focus()
     editing.select(arranged(source, headings.toSpliced(index, 1)))

@@ -9,7 +9,7 @@ export type Part = PartHeading['items']
 export const usePartDescriptions = (parts: readonly Part[], enabled = true) =>
   useSnapshot('parts', shares['shares.describe-parts'], { items: parts.flatMap((part) => part.slice(0, 1)) }, { enabled })
 
-/** The selection with `kept` as its parts, in that order. They are some of the source's own headings. */
+/** The selection with `kept` as its parts, in that order. Each entry of `kept` must be one of the source's heading objects. */
 export function arranged({ items = [], headings = [] }: ShareSource, kept: readonly PartHeading[]): ShareSource {
   const partOf = partFinder(headings)
   // A passage can lie within another part, and stays when that part is removed.

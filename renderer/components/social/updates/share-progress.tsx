@@ -45,7 +45,7 @@ function obstacleOf(error: unknown): MessageId | undefined {
 
 interface ProgressProps {
   share: Share
-  /** Present if a part can be added here: what the post is made from. */
+  /** The ids of the post's items. Present only if a part can be added here. */
   items?: readonly string[]
   updated?: (() => void) | undefined
 }

@@ -18,6 +18,6 @@ export function useComparison(share: string, isGrowing = false): { preview: Upda
   return { preview: holds ? compared.data : undefined, error: source.error ?? compared.error }
 }
 
-/** Undefined without corrections. `hasNews`: the conversations have other changes too. */
+/** Undefined without corrections. `hasNews` is true if the conversations have other changes too. */
 export const correctsOf = ({ corrections, turns, removed }: UpdatePreview): { hasNews: boolean } | undefined =>
   corrections.length > 0 ? { hasNews: turns > 0 || removed.length > corrections.length } : undefined

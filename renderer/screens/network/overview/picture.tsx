@@ -50,13 +50,13 @@ export function Picture({ home }: { home: string | null }) {
     icon: <Tile icon={deviceIcons[device.kind]} />,
     caption: captionOf(device, text),
   }))
-  // A friend's own picture would have to be fetched from their node.
+  // Show monograms, because a friend's picture would have to be fetched from their node.
   const friends = links.friends.map((friend) => ({
     ...friend,
     href: profilePath(friend.id),
     icon: <Monogram id={friend.id} name={friend.name} size="small" />,
     caption: captionOf(friend, text),
-    // This computer's own deliveries are from before the other one took over.
+    // While another computer sends for the account, the paths that this computer recorded are out of date.
     ...(home !== null && !friend.connected && { path: null, caption: text('overview.line.home', { name: home }) }),
   }))
   const Hub = home === null ? Server : Laptop
@@ -78,7 +78,7 @@ interface SideProps {
   side: 'devices' | 'friends'
   entries: readonly Entry[]
   more: number
-  /** The page that lists them all, and adds one. */
+  /** The page on which the user can see all entries and add another. */
   href: string
   add: string
 }

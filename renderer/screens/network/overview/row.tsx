@@ -12,7 +12,7 @@ import css from './overview.module.css'
 
 export interface RowActions {
   isOperator: boolean
-  /** The buttons that open the web address dialog. The page holds that dialog, because the buttons go once the address works. */
+  /** The buttons that open the web address dialog. The page holds that dialog, because the buttons disappear once the address works. */
   getAddress: ReactNode
   publishProfile: ReactNode
 }
@@ -20,7 +20,7 @@ export interface RowActions {
 const icons: Readonly<Record<RowName, LucideIcon>> = { server: Server, peer: Waypoints, mail: Mail, fediverse: AtSign }
 const checkedRoutes = { server: 'web', peer: 'relay', mail: 'mail', fediverse: 'web' } as const
 
-/** Chooses the sentence on what a row gives the user. */
+/** Chooses the sentence that explains a row. */
 function aboutOf(name: RowName, { server, peer }: Rows) {
   if (name === 'server') {
     if (server.state === 'home' || server.state === 'home-away') return 'home'
