@@ -15,7 +15,6 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
 import { type Access, blockedReaders, requireApplied } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
-import { settleOrDefer } from './awaited-members.ts'
 import { excerptOf } from './content/excerpt.ts'
 import { chooseHighlight } from './content/highlight.ts'
 import { type AccountCall, requireShareable } from './content/select.ts'
@@ -27,7 +26,7 @@ import { markDue, publishNew } from './publisher.ts'
 import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
 import { requireSavedAudiences } from './saved-copies.ts'
-import { asRevoked, awaitingMembers, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
 import { closedSourcesOf, leavesLater } from './withheld.ts'
 
@@ -187,9 +186,8 @@ export async function saveShare(
   if (old.draft || hasInvite || taken || !isWithin(policy, old.policy))
     await requireShareable(deps.library, call, (taken ?? old).snapshot?.source.items)
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
-  // The epoch decides which new members get the share. An invite can be used at once, so its share is not deferred.
-  const awaitsMembers =
-    !draft && (await settleOrDefer(deps, account, { id, isUnsent: old.draft && !hasInvite, circles: policy.circles }))
+  // The epoch decides which new members get the share.
+  if (!draft) await deps.delivery.sendGate.settled(account, policy.circles, { isUserWaiting: true })
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
   const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, open, call, old, source, Boolean(digest)))
   if (digest && digest !== snapshot.digest)
@@ -225,11 +223,10 @@ export async function saveShare(
     for (const query of queries) batch.execute(query)
     batch[existing ? 'put' : 'add'](shares, id, share)
     if (blocked.length > 0) batch.put(blockExceptions, id, blocked)
-    if (awaitsMembers) batch.put(awaitingMembers, id, deps.context.clock.now())
     project?.note(batch)
   }
   const isNewPost = !existing && !draft && (await deps.delivery.isHome(account))
-  const outcome = isNewPost ? await publishNew(deps, account, share, store, awaitsMembers) : undefined
+  const outcome = isNewPost ? await publishNew(deps, account, share, store) : undefined
   if (outcome) return { id, published: outcome.isDone ? outcome.access : undefined }
   await records.update(async (batch) => {
     if (!isDeepStrictEqual(await batch.get(shares, id), existing))

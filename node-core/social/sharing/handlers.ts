@@ -87,7 +87,6 @@ export function shareHandlers(
       views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
       waitsFor: access.withheld,
-      ...(state === 'active' && access.awaitsMembers && { awaitsMembers: true }),
       delivery,
       noRecipients: delivery ? undefined : await noRecipientsOf(deps, access, address !== undefined && address.state !== 'none'),
       notTold: await notToldOf(deps, access),

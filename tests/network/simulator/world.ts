@@ -93,13 +93,9 @@ export async function startWorld(
     machines,
     network,
     quiet,
-    /** Like `wait`, for a world in which a node cannot become idle. */
-    advance(milliseconds: number): void {
+    async wait(milliseconds: number): Promise<void> {
       now += milliseconds
       time.advance(milliseconds)
-    },
-    async wait(milliseconds: number): Promise<void> {
-      world.advance(milliseconds)
       await quiet()
     },
     /** As on a relay, an envelope stays until the node has handled or rejected it, or it is too old. */

@@ -14,12 +14,7 @@ export interface GroupCheck {
 }
 
 export function createGroupCheck(): GroupCheck {
-  const sendGate: SendGate = {
-    verdict: async () => 'wait',
-    isHeld: async () => true,
-    settled: async () => {},
-    isSettled: async () => false,
-  }
+  const sendGate: SendGate = { verdict: async () => 'wait', isHeld: async () => true, settled: async () => {} }
   let groupOfEarlier: GroupOfEarlier | undefined
   return {
     sendGate,
