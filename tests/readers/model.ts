@@ -210,7 +210,7 @@ export function levelsFor(state: State, party: Party): (word: string) => Level {
       levels.get(word) ?? NEVER
   const { backup, restored } = state
   if (!backup || !restored) return levelIn(state)
-  // deleting.md: after any restore, links stay closed until they are confirmed.
+  // backup.md: after any restore, links stay closed until they are confirmed.
   if (party === 'link reader' && !restored.linksAreKept) return () => NEVER
   const [now, before, then, kept] = [levelIn(state), levelIn(restored.before), levelIn(backup), levelIn(restored.kept)]
   // backups.md: a restore promises only what the backup held. Ada's friends have lost nothing, so they get nothing back.
