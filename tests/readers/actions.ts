@@ -153,7 +153,8 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
     },
     showAll: ({ post }, scene) => edit(scene, post, { redact: [], accept: [], omit: [] }),
     setAudience: ({ post, audience }, scene) => edit(scene, post, { policy: policyOf(audience) }),
-    setTiming: ({ post, timing }, scene) => edit(scene, post, { policy: { starts: null, expires: timing ? soon(scene) : null } }),
+    setTiming: ({ post, timing }, scene) =>
+      edit(scene, post, { policy: timing ? { expires: soon(scene) } : { starts: null, expires: null } }),
     update: ({ post }, { call }) => call('shares.update', { share: id(post), replace: true }),
     follow: ({ post, to }, { call }) =>
       to ? call('shares.follow', { share: id(post), automatic: true }) : call('shares.unfollow', { share: id(post) }),

@@ -69,6 +69,13 @@ function hostedAddress(link: string | null) {
   return address
 }
 
+it('uploads no post whose conversation was deleted', async () => {
+  const { id } = await ada.call('library.capture', { text: 'Soon gone' })
+  const share = await create({ items: [id] })
+  await ada.call('conversations.delete', { conversation: id })
+  await expect(upload(share)).rejects.toMatchObject(failWith('not-found'))
+})
+
 it('shows a reply on a public page with its passage', async () => {
   const { id } = await ada.call('shares.create', { items: [conversation], policy: { public: true } })
   await ada.call('feed.reply', { id, text: 'Even in summer?', quote: 'overnight' })

@@ -262,6 +262,20 @@ describe.each([
     expect(await read(id)).toEqual(before)
   })
 
+  it.each([{ public: true }, { link: true }, { people: [bo.did] }, { permissions: { reshare: true } }])(
+    'refuses the wider policy %j',
+    async (policy) => {
+      const stored = (await ada.call('shares.get', { share: post.id })).policy
+      await expect(ada.call('shares.edit', { share: post.id, policy })).rejects.toMatchObject({ code })
+      expect((await ada.call('shares.get', { share: post.id })).policy).toEqual(stored)
+    },
+  )
+
+  it('takes a narrower policy', async () => {
+    const { policy } = await ada.call('shares.edit', { share: post.id, policy: { permissions: { comment: false } } })
+    expect(policy.permissions.comment).toBe(false)
+  })
+
   it('takes further hiding, and nothing else with it', async () => {
     await edit(post.first.units[2], 'There are two tides a day.')
     await ada.call('shares.edit', { share: post.id, redact: ['Clouds'] })

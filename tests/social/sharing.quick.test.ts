@@ -170,9 +170,9 @@ it('shows in a draft share’s preview that a person mentioned in its comment ca
   expect((await ada.call('shares.preview', { share: id })).stakeholders).toMatchObject([{ reachable: true }])
 })
 
-it('can still preview a share and change its audience after its source conversation is deleted', async () => {
+it('narrows a share’s audience from its preview after its source conversation is deleted', async () => {
   const { id: conversation } = await ada.call('library.capture', { text: 'Soon gone' })
-  const share = await publish(ada, 'Kept', { people: [bo.did] }, { items: [conversation] })
+  const share = await publish(ada, 'Kept', { people: [bo.did, cy.did] }, { items: [conversation] })
   await ada.call('conversations.delete', { conversation })
   const { content, digest } = await ada.call('shares.preview', { share })
   expect(content.units).toMatchObject([{ text: 'Soon gone' }])

@@ -21,7 +21,7 @@ import { type AccountCall, requireShareable } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, smallPackage, storePackage } from './packages.ts'
-import { changesContent, fingerprintOf, prepare, prepareEdit, wholeOf } from './prepare.ts'
+import { changesContent, fingerprintOf, prepare, prepareEdit, requireOpenSources, wholeOf } from './prepare.ts'
 import { markDue, publishNew } from './publisher.ts'
 import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
@@ -182,9 +182,11 @@ export async function saveShare(
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
-  // An existing share of a private conversation can be narrowed, but reaches nobody new. An update is checked again, because preparing it takes a while.
-  if (old.draft || hasInvite || taken || !isWithin(policy, old.policy))
-    await requireShareable(deps.library, call, (taken ?? old).snapshot?.source.items)
+  // A sent share of a private or deleted conversation can be narrowed, but reaches nobody new.
+  // An update is checked again, because preparing it takes a while.
+  if (old.draft) await requireShareable(deps.library, call, (taken ?? old).snapshot?.source.items)
+  else if (hasInvite || taken || !isWithin(policy, old.policy))
+    await requireOpenSources(deps, account, { ...old, snapshot: (taken ?? old).snapshot })
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
   // The epoch decides which new members get the share.
   if (!draft) await deps.delivery.sendGate.settled(account, policy.circles, { isUserWaiting: true })

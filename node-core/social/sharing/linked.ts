@@ -4,9 +4,9 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { requireSavedAudience } from '../../contract/social/saved-copy.ts'
 import { ignoringViews, loadAccess, requireApplied } from './access.ts'
-import { requireShareable } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
+import { requireOpenSources } from './prepare.ts'
 import { awaitsCheck } from './restored-links.ts'
 import { decide } from './rules.ts'
 import { savedTextsIn } from './saved-copies.ts'
@@ -32,7 +32,7 @@ export async function linkedShareOf(
     edition: snapshot?.time ?? Infinity,
     linkKey,
     async requireShareable(call) {
-      await requireShareable(deps.library, call, snapshot?.source.items)
+      await requireOpenSources(deps, account, access.share)
       requireSavedAudience(await savedTextsIn(deps, call, snapshot?.source ?? {}), { link: true })
     },
     async contents() {
