@@ -250,7 +250,7 @@ describe.each([
     expect(await answerOf(ada, 'posts.open', { post: post.id })).toMatchObject({ code: 'not-found' })
   })
 
-  it('takes no correction, part or other selection', async () => {
+  it('refuses a correction, an added part and a new selection', async () => {
     const { id, first } = post
     await expect(preview(id)).rejects.toMatchObject({ code })
     await edit(first.units[2], 'There are two tides a day.')
@@ -271,12 +271,12 @@ describe.each([
     },
   )
 
-  it('takes a narrower policy', async () => {
+  it('accepts a narrower policy', async () => {
     const { policy } = await ada.call('shares.edit', { share: post.id, policy: { permissions: { comment: false } } })
     expect(policy.permissions.comment).toBe(false)
   })
 
-  it('takes further hiding, and nothing else with it', async () => {
+  it('lets the author hide more text without sending other changes', async () => {
     await edit(post.first.units[2], 'There are two tides a day.')
     await ada.call('shares.edit', { share: post.id, redact: ['Clouds'] })
     expect(await read(post.id)).toEqual([...before.slice(0, 2), '[redacted] cool down.'])
