@@ -99,7 +99,7 @@ interface Rows {
 /** By an index's first segment. */
 const knownRows = new WeakMap<Spans, Rows>()
 
-async function rowsOf(segments: readonly OpenSegment[]): Promise<Rows> {
+export async function rowsOf(segments: readonly OpenSegment[]): Promise<Rows> {
   const all: Spans[] = []
   for (const segment of segments) all.push(await spansOf(segment))
   const known = all[0] && knownRows.get(all[0])

@@ -9,13 +9,12 @@
  * Documents outside the search's conversations match nothing, so their words have no effect either. Without a way
  * to read, only this rule applies.
  */
-import { codeLength } from '../segments/columns.ts'
 import { isDeleted } from '../segments/deletions.ts'
-import { streamBlockBytes } from '../segments/format.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
 import { seek } from '../segments/postings.ts'
 import type { SegmentSet } from '../segments/segment-set.ts'
 import { type Words, wordsAfterRedaction } from '../text/visible.ts'
+import { besideHits, type Grouped, groupMatches, quickestFirst } from './by-conversation.ts'
 import { spansOf } from './conversations.ts'
 import { match } from './match.ts'
 import { FEW_DOCUMENTS, fuzzyFlag, type Matches, type ResolvedClause } from './matches.ts'
@@ -30,8 +29,6 @@ export type ReadTexts = (
 /** The documents that are known to hold no credential. A segment never changes, so this outlives a search. */
 const cleanDocuments = new WeakMap<OpenSegment, Set<number>>()
 const DOCUMENTS_PER_READ = 25
-/** Loading a document takes as long as checking this many words. */
-const LOAD_COST = 200
 /** A credential is looked for in its conversation as this many of the documents that label it give it. */
 const MAX_CONTEXT = 3
 /** Ordinary words have too many matches to read them all in each conversation that is a hit. */
@@ -91,14 +88,6 @@ function reachesRemoved({ removed }: Words, clause: ResolvedClause): boolean {
     })
 }
 
-interface Span {
-  segment: OpenSegment
-  documents: Uint32Array
-}
-
-const placesIn = (spans: readonly Span[]): Place[] =>
-  spans.flatMap(({ segment, documents }) => Array.from(documents, (document) => ({ segment, document })))
-
 /** Values by document. */
 class PlaceMap<Value> {
   readonly #segments = new Map<OpenSegment, Map<number, Value>>()
@@ -139,8 +128,7 @@ export class SecretFilter {
     if (leaf.kind === 'word' && this.#common.has(key)) return true
     const seen: [Place, Words][] = []
     let found = 0
-    for (const spans of await this.#conversationsWith(leaf)) {
-      const places = placesIn(spans)
+    for await (const places of quickestFirst(await this.#grouped(leaf), (segment) => cleanDocuments.get(segment))) {
       for (const [at, words] of (await this.#wordsTogether(places, leaf)).entries()) {
         if (!words || timesIn(words, leaf) > 0) found++
         if (words) seen.push([places[at]!, words])
@@ -152,31 +140,8 @@ export class SecretFilter {
     return false
   }
 
-  /** The matches by conversation. The quickest to read come first. */
-  async #conversationsWith(leaf: ResolvedClause): Promise<Span[][]> {
-    const groups = new Map<number, { spans: Span[]; cost: number }>()
-    for (const segment of this.#segments) {
-      const { documents, count } = await this.#allowedMatches(segment, leaf)
-      if (count === 0) continue
-      const { ids, ends } = await spansOf(segment)
-      const clean = cleanDocuments.get(segment)
-      let [codes, block]: [Uint8Array, number] = [new Uint8Array(), -1]
-      for (let first = 0, end = 0, span = 0; first < count; first = end) {
-        while (documents[first]! >= ends[span]!) span++
-        const group = groups.get(ids[span]!) ?? { spans: [], cost: 0 }
-        for (; end < count && documents[end]! < ends[span]!; end++) {
-          const document = documents[end]!
-          if (Math.floor(document / streamBlockBytes) !== block) {
-            block = Math.floor(document / streamBlockBytes)
-            codes = await segment.block('lengths', block)
-          }
-          if (!clean?.has(document)) group.cost += LOAD_COST + codeLength[codes[document % streamBlockBytes]!]!
-        }
-        group.spans.push({ segment, documents: documents.subarray(first, end) })
-        groups.set(ids[span]!, group)
-      }
-    }
-    return [...groups.values()].sort((a, b) => a.cost - b.cost).map(({ spans }) => spans)
+  #grouped(leaf: ResolvedClause): Promise<Grouped> {
+    return groupMatches(this.#segments, (segment) => this.#allowedMatches(segment, leaf))
   }
 
   /** A password that is labelled in one message often recurs without its label in another, and is removed there too. */
@@ -253,15 +218,12 @@ export class SecretFilter {
 
   /** Reads what `audit` skipped in the conversations of these hits. Returns whether that corrected the clause. */
   async #auditConversations(hits: readonly Place[], clause: ResolvedClause): Promise<boolean> {
-    const isHit = ({ segment, documents }: Span): boolean =>
-      hits.some((hit) => hit.segment === segment && documents.includes(hit.document))
     let corrected = false
     for (const { term, prefix } of hits.length > 0 ? leavesOf(clause).flatMap(partsOf) : []) {
       if (!prefix && !mayBePassword.test(decoder.decode(term))) continue
       const leaf = wordClause(term, prefix)
       if (!this.#common.has(keyOf(leaf))) continue
-      for (const spans of (await this.#conversationsWith(leaf)).filter((one) => one.some(isHit))) {
-        const places = placesIn(spans)
+      for (const places of besideHits(await this.#grouped(leaf), hits)) {
         for (const [at, words] of (await this.#wordsTogether(places, leaf)).entries()) {
           if (!words || !reachesRemoved(words, leaf)) continue
           this.#ofClause.get(clause)?.of(places[at]!.segment).set(places[at]!.document, words)
