@@ -94,8 +94,8 @@ export function postExportHandlers(
     async 'export.count-circle'({ circle }, call) {
       await requireCircle(call.account, circle)
       const counts = { posts: 0, leftOut: noneLeftOut() }
-      for await (const choice of posts.list(call, circle)) {
-        if ('leftOut' in choice) counts.leftOut[choice.leftOut]++
+      for (const reason of await posts.exclusions(call, circle)) {
+        if (reason) counts.leftOut[reason]++
         else counts.posts++
       }
       return counts

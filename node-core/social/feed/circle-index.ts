@@ -26,6 +26,8 @@ export interface IndexedPost {
   /** The id of the post that it quotes, or empty. */
   quoted: string
   isInLibrary: boolean
+  isLimited: boolean
+  maySave: boolean
 }
 export interface CircleIndex {
   byId: Map<string, IndexedPost>
@@ -48,6 +50,8 @@ function sorted(byId: CircleIndex['byId']): CircleIndex {
     authors: [...new Set(newest.map(({ author }) => author))],
   }
 }
+
+export type CircleIndexes = ReturnType<typeof createCircleIndex>
 
 export function createCircleIndex({ context, responses, timeline }: FeedDeps) {
   const slots = new LRUCache<string, { account: number; changed: Set<string>; index?: CircleIndex | undefined }>({
@@ -96,6 +100,8 @@ export function createCircleIndex({ context, responses, timeline }: FeedDeps) {
         likes: counts[n]?.likes ?? 0,
         quoted: content.quote?.id ?? '',
         isInLibrary: belongsInLibrary(post),
+        isLimited: Boolean(post.limited),
+        maySave: post.permissions.save,
       })
     }
     await setImmediate()

@@ -9,7 +9,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { foldTag } from '../../contract/social/post-text.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { asCard } from './cards.ts'
-import { createCircleIndex, type IndexedPost } from './circle-index.ts'
+import type { CircleIndexes, IndexedPost } from './circle-index.ts'
 import type { FeedDeps } from './deps.ts'
 import { isClosed, isExpired } from './rules.ts'
 import { lists } from './timeline.ts'
@@ -30,9 +30,8 @@ function tally(
     .map(([name, count]) => ({ name, count }))
 }
 
-export function createCircleLibrary(deps: FeedDeps, views: Views) {
+export function createCircleLibrary(deps: FeedDeps, views: Views, indexes: CircleIndexes) {
   const { context, circles, people, timeline } = deps
-  const indexes = createCircleIndex(deps)
   const cards = async (account: Did, posts: readonly { id: string }[]): Promise<FeedItem[]> =>
     (
       await views.listed(

@@ -17,6 +17,8 @@ export interface PostExports {
   one(call: ScopedCall, id: string): Promise<ExportedPost>
   /** A circle's posts, or else the account's own and private ones, newest first. Posts outside the scope leave no trace. */
   list(call: ScopedCall, circle?: string): AsyncIterable<PostChoice>
+  /** Why each post that `list` has for the circle is left out, or undefined if it is not. It decrypts only posts that have changed. */
+  exclusions(call: ScopedCall, circle: string): Promise<(keyof LeftOut | undefined)[]>
   /** The account's own replies and reactions. */
   responses(call: ScopedCall): Promise<object[]>
 }

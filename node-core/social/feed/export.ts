@@ -5,11 +5,12 @@ import type { Did } from '../../contract/ids.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { unreachable } from '../people/index.ts'
+import type { CircleIndexes, IndexedPost } from './circle-index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { PostExports, PostWithFiles } from './export-types.ts'
 import type { Posts } from './posts.ts'
 import { loggedResponses } from './responses.ts'
-import { isClosed, isExpired } from './rules.ts'
+import { isClosed } from './rules.ts'
 import { lists, loggedPosts, type TimelineEntry } from './timeline.ts'
 import type { Views } from './views.ts'
 
@@ -19,15 +20,26 @@ export function createPostExports(
   { context: { clock, records }, sharing, people, timeline }: FeedDeps,
   views: Views,
   posts: Pick<Posts, 'require'>,
+  indexes: CircleIndexes,
   /** Asks the author for missing replies, as opening the thread does. A late member has none until then. */
   refreshThread: (account: Did, post: StoredPost) => Promise<void>,
 ): PostExports {
-  async function exclusionOf(account: Did, post: StoredPost): Promise<keyof LeftOut | undefined> {
+  function exclusionBy(
+    account: Did,
+    post: Pick<IndexedPost, 'author' | 'expires' | 'isLimited' | 'maySave'>,
+    isBlocked: boolean,
+  ): keyof LeftOut | undefined {
     if (post.author === account) return undefined
-    if (await people.isBlocked(account, post.author)) return 'blocked'
-    if (isExpired(post, clock.now())) return 'expired'
-    if (post.limited) return 'limited'
-    return post.permissions.save ? undefined : 'forbidden'
+    if (isBlocked) return 'blocked'
+    if (post.expires <= clock.now()) return 'expired'
+    if (post.isLimited) return 'limited'
+    return post.maySave ? undefined : 'forbidden'
+  }
+
+  async function exclusionOf(account: Did, post: StoredPost): Promise<keyof LeftOut | undefined> {
+    const { author, expires = Infinity, limited, permissions } = post
+    const facts = { author, expires, isLimited: Boolean(limited), maySave: permissions.save }
+    return exclusionBy(account, facts, await people.isBlocked(account, author))
   }
 
   async function read(account: Did, entry: TimelineEntry): Promise<PostWithFiles> {
@@ -77,6 +89,14 @@ export function createPostExports(
         }
         yield leftOut ? { leftOut } : { read: readPost }
       }
+    },
+    async exclusions({ account, scope }, circle) {
+      const [{ newest, authors }, closed] = await Promise.all([indexes.of(account, circle), closedPosts(scope)])
+      const blocked = new Set<string>()
+      for (const author of authors) if (await people.isBlocked(account, author)) blocked.add(author)
+      return newest
+        .filter(({ id, quoted }) => !closed.has(id) && !closed.has(quoted))
+        .map((post) => exclusionBy(account, post, blocked.has(post.author)))
     },
     async responses({ account, scope }) {
       const closed = await closedPosts(scope)

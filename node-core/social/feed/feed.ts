@@ -14,6 +14,7 @@ import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
 import { asCard } from './cards.ts'
 import { catchUpThreads } from './catch-up-threads.ts'
+import { createCircleIndex } from './circle-index.ts'
 import { createCircleLibrary } from './circle-library.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { createSharedWith } from './direct.ts'
@@ -65,7 +66,8 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   catchUpThreads(deps, posts, threads)
   const views = createViews(deps)
   const sharedWith = createSharedWith(deps)
-  const circleLibrary = createCircleLibrary(deps, views)
+  const circleIndexes = createCircleIndex(deps)
+  const circleLibrary = createCircleLibrary(deps, views, circleIndexes)
   const pageOf = createPages(deps, views)
   const { countUnread, ...unreadHandlers } = createUnread(deps)
   const tasks = context.scheduler.scope('removing old posts')
@@ -177,7 +179,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     ofProject: async ({ account, scope }, project, page) =>
       await views.list(account, { ...page, project, circle: project.circle, closed: await closedPosts(scope) }),
     countUnread,
-    exports: createPostExports(deps, views, posts, refreshThread),
+    exports: createPostExports(deps, views, posts, circleIndexes, refreshThread),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)
       await responses.forgetAuthor(account, actor)
