@@ -5,7 +5,8 @@
  *
  * Each action includes loading its screen's code. The node delays its mail by up to ten seconds while the app makes requests, so most
  * of it is read after the last action. The reply is to a public post and the chat is a direct one, so neither waits for that mail.
- * The share to the user's own circle does. The contacts are real nodes, but their older posts are written straight into the feed.
+ * The share to the user's own circle is timed until it is stored, and leaves once the mail is read. The contacts are real nodes, but
+ * their older posts are written straight into the feed.
  *
  * Needs root, Postfix and Dovecot. The first run takes minutes to build the accounts, and keeps them for a day in
  * `node_modules/.cache/vivim`. `--profile` writes a CPU profile of each of the large node's threads, and the times of its stalls,

@@ -19,6 +19,8 @@ export interface Repair {
   collected(account: Did, signal?: AbortSignal): Promise<boolean>
   /** Like `collected`, for a user's action: it waits a few seconds at most. */
   collectedOrTimeout(account: Did): Promise<void>
+  /** Whether `collected` would resolve at once. */
+  isCollected(account: Did): Promise<boolean>
   /** Whether each of the two accounts can leave mail for the other. */
   sharesMailboxes(account: Did, who: ActorId): Promise<boolean>
   /** The time of the last `notePresent`. */

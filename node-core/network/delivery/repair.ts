@@ -30,6 +30,8 @@ const SCANNED = 2000
 const LARGE_BYTES = 128 * 1024
 /** How long a user's action waits for the mailbox. */
 const USER_WAIT_MS = 5000
+/** Transports that have no mail to read answer within this time. */
+const AT_ONCE_MS = 5
 const awaitingReceipt = 'FROM delivery_queue WHERE account = ? AND due IS NOT NULL AND resend > 0'
 
 interface RepairDeps {
@@ -100,6 +102,11 @@ export function createRepair(
         const cancel = context.after(USER_WAIT_MS + delayMs, timeout.resolve)
         await Promise.race([collected(account), timeout.promise]).finally(cancel)
       }),
+    isCollected(account) {
+      const timeout = Promise.withResolvers<boolean>()
+      const cancel = context.after(AT_ONCE_MS, () => timeout.resolve(false))
+      return Promise.race([collected(account).then(() => true), timeout.promise]).finally(cancel)
+    },
     renewable: renewals.renewable,
     renewAnswers: renewals.renewAnswers,
     async mailFile(account, to, pieces) {

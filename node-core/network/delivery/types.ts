@@ -166,7 +166,9 @@ export interface SendGate {
   /** For what goes to all members alike, or is encrypted with their common key. It then waits for the owner too. */
   isHeld(account: Did, group: string): Promise<boolean>
   /** Resolves once no unread mail can change these groups' members. Call it while holding no lock. */
-  settled(account: Did, groups: readonly string[], options?: { isUserWaiting?: boolean }): Promise<void>
+  settled(account: Did, groups: readonly string[], options?: { isUserWaiting?: boolean; signal?: AbortSignal }): Promise<void>
+  /** Whether `settled` would resolve at once. */
+  isSettled(account: Did, groups: readonly string[]): Promise<boolean>
 }
 
 /** The group of a queued message that names none, because an earlier release wrote it. */

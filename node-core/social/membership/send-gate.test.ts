@@ -22,7 +22,11 @@ function setUp({ isHeld = false, isUndecided = false, isIndexed = true } = {}) {
     isUndecided: async () => isUndecided,
     assertIndexed: () => (isIndexed ? Promise.resolve() : Promise.reject(new VivimError('unavailable'))),
   })
-  const repair = { collected: async () => waits.push('whole'), collectedOrTimeout: async () => waits.push('limited') }
+  const repair = {
+    collected: async () => waits.push('whole'),
+    collectedOrTimeout: async () => waits.push('limited'),
+    isCollected: async () => false,
+  }
   const sources = [circles, chats].map((lists) => ({ find: async (_: Did, id: string) => lists[id] }))
   const gate = createSendGate({ records } as never, { repair } as never, sources as never, (...question) => {
     asked.push(question)
@@ -78,6 +82,14 @@ describe('settled', () => {
     await gate.settled(me, groups)
     await gate.settled(me, groups)
     expect(waits).toEqual(Array(count).fill('whole'))
+  })
+
+  it.each([
+    ['circle', false],
+    ['own', false],
+    ['direct', true],
+  ])('with unread mail, isSettled for the list “%s” is %s', async (group, isSettled) => {
+    expect(await setUp().gate.isSettled(me, [group])).toBe(isSettled)
   })
 
   it('does not count a user’s limited wait as a reading of the mailbox', async () => {

@@ -19,6 +19,12 @@ export function createSendGate(
   const isHeld = (account: Did, group: string, { kind, owner }: MemberList): boolean =>
     kind !== 'direct' && holdOn(account, group, kind === 'chat' ? owner : undefined) !== undefined
 
+  async function dependsOnMail(account: Did, groups: readonly string[]): Promise<boolean> {
+    const lists = await Promise.all(groups.map((id) => find(account, id)))
+    // The first reading may also show that the store was rolled back, and has lost the account's own removals.
+    return lists.some((list) => list?.removers.length || (list && list.kind !== 'direct' && !hasRead.has(account)))
+  }
+
   return {
     async verdict(account, group, who) {
       const list = await find(account, group)
@@ -34,13 +40,13 @@ export function createSendGate(
       return !list || isHeld(account, group, list)
     },
 
-    async settled(account, groups, { isUserWaiting = false } = {}) {
-      const lists = await Promise.all(groups.map((id) => find(account, id)))
-      // The first reading may also show that the store was rolled back, and has lost the account's own removals.
-      if (!lists.some((list) => list?.removers.length || (list && list.kind !== 'direct' && !hasRead.has(account)))) return
+    async settled(account, groups, { isUserWaiting = false, signal } = {}) {
+      if (!(await dependsOnMail(account, groups))) return
       // After a timeout, the outbox waits for the rest.
-      await (isUserWaiting ? repair.collectedOrTimeout(account) : repair.collected(account))
+      await (isUserWaiting ? repair.collectedOrTimeout(account) : repair.collected(account, signal))
       if (!isUserWaiting) hasRead.add(account)
     },
+
+    isSettled: async (account, groups) => !(await dependsOnMail(account, groups)) || (await repair.isCollected(account)),
   }
 }

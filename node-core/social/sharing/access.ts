@@ -13,6 +13,7 @@ import type { Roster } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from './rules.ts'
 import {
+  awaitingMembers,
   blockExceptions,
   consentHistories,
   type Progress,
@@ -35,6 +36,8 @@ export interface Access {
   madeDuringBlockOf: string[]
   /** Set if the share would not be sent even once it has consent and its date has come. */
   withheld?: WaitReason | undefined
+  /** Its circles get nothing until the node has read its mail. */
+  awaitsMembers?: boolean
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
 }
@@ -93,6 +96,9 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
   const noted = (await records.isEmpty(blockExceptions)) ? undefined : await records.get(blockExceptions, id)
   const blocked = progress.published === undefined ? await blockedReaders(deps, account) : []
   const madeDuringBlockOf = [...new Set([...(noted ?? []), ...blocked])]
+  // A home node on an earlier release sends the share without waiting, and it must not be withdrawn again.
+  const mayAwait = Object.keys(progress.scopes ?? {}).length === 0 && !(await records.isEmpty(awaitingMembers))
+  const awaitsMembers = mayAwait && (await records.get(awaitingMembers, id)) !== undefined
   const confirmed = confirmedTime(deps.context.clock)
   const withheld = await whyWithheld(deps, account, share, progress)
   const stage = hasConsent(share.rule, answers) ? (withheld ? 'withheld' : 'published') : 'awaiting-consent'
@@ -102,6 +108,7 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
     share,
     answers,
     withheld,
+    awaitsMembers,
     madeDuringBlockOf,
     progress,
     rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
@@ -115,8 +122,11 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
   }
 }
 
-export const viewerOf = async ({ people }: SharingDeps, access: Access, id: string | undefined): Promise<Viewer> =>
-  id === undefined ? {} : knownViewer(access, id, await people.isBlocked(access.account, id))
+export async function viewerOf({ people }: SharingDeps, access: Access, id: string | undefined): Promise<Viewer> {
+  if (id === undefined) return {}
+  const viewer = knownViewer(access, id, await people.isBlocked(access.account, id))
+  return access.awaitsMembers ? { ...viewer, memberships: [] } : viewer
+}
 
 export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
   const memberships = rosters.flatMap(({ id: circle, members, invited, phones, grants, history }) => {

@@ -15,6 +15,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
 import { type Access, blockedReaders, requireApplied } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
+import { settleOrDefer } from './awaited-members.ts'
 import { excerptOf } from './content/excerpt.ts'
 import { chooseHighlight } from './content/highlight.ts'
 import { type AccountCall, requireShareable } from './content/select.ts'
@@ -26,7 +27,7 @@ import { markDue, publishNew } from './publisher.ts'
 import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { isWithin, mergePolicies } from './rules.ts'
 import { requireSavedAudiences } from './saved-copies.ts'
-import { asRevoked, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, awaitingMembers, blockExceptions, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
 import { closedSourcesOf, leavesLater } from './withheld.ts'
 
@@ -188,8 +189,9 @@ export async function saveShare(
   else if (hasInvite || taken || !isWithin(policy, old.policy))
     await requireOpenSources(deps, account, { ...old, snapshot: (taken ?? old).snapshot })
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
-  // The epoch decides which new members get the share.
-  if (!draft) await deps.delivery.sendGate.settled(account, policy.circles, { isUserWaiting: true })
+  // The epoch decides which new members get the share. An invite can be used at once, so its share is not deferred.
+  const awaitsMembers =
+    !draft && (await settleOrDefer(deps, account, { id, isUnsent: old.draft && !hasInvite, circles: policy.circles }))
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
   const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, open, call, old, source, Boolean(digest)))
   if (digest && digest !== snapshot.digest)
@@ -225,10 +227,11 @@ export async function saveShare(
     for (const query of queries) batch.execute(query)
     batch[existing ? 'put' : 'add'](shares, id, share)
     if (blocked.length > 0) batch.put(blockExceptions, id, blocked)
+    if (awaitsMembers) batch.put(awaitingMembers, id, deps.context.clock.now())
     project?.note(batch)
   }
   const isNewPost = !existing && !draft && (await deps.delivery.isHome(account))
-  const outcome = isNewPost ? await publishNew(deps, account, share, store) : undefined
+  const outcome = isNewPost ? await publishNew(deps, account, share, store, awaitsMembers) : undefined
   if (outcome) return { id, published: outcome.isDone ? outcome.access : undefined }
   await records.update(async (batch) => {
     if (!isDeepStrictEqual(await batch.get(shares, id), existing))

@@ -87,6 +87,7 @@ export function shareHandlers(
       views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
       waitsFor: access.withheld,
+      ...(state === 'active' && access.awaitsMembers && { awaitsMembers: true }),
       delivery,
       noRecipients: delivery ? undefined : await noRecipientsOf(deps, access, address !== undefined && address.state !== 'none'),
       notTold: await notToldOf(deps, access),
@@ -185,9 +186,13 @@ export function shareHandlers(
     },
     async 'shares.of-circle'({ circle }, { account, scope }) {
       if (!(await deps.circles.roster(account, circle))) throw new VivimError('not-found')
-      const live = await deps.context.records(account).all(progresses, 'circle')
+      const live = await deps.context
+        .records(account)
+        .derived(progresses, 'circles', ({ key, value: { isPublic, circles } }) =>
+          isPublic || circles.length === 0 ? null : { key, circles },
+        )
       const closed = await closedPosts(scope)
-      return { count: live.filter(({ key, value }) => !closed.has(key) && value.circles.includes(circle)).length }
+      return { count: live.filter(({ key, circles }) => !closed.has(key) && circles.includes(circle)).length }
     },
     async 'shares.web-address'({ use }, { account }) {
       const { state, origin } = await webAddressOf(deps, account, use)

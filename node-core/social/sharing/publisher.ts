@@ -137,12 +137,13 @@ export async function publishNew(
   account: Did,
   share: StoredShare,
   store: (batch: RecordBatch) => void,
+  awaitsMembers: boolean,
 ): Promise<{ access: Access; isDone: boolean } | undefined> {
   const { id } = share
   let isPrepared = false
   async function prepare(batch: RecordBatch) {
     store(batch)
-    const found = await accessOf(deps, account, share)
+    const found = { ...(await accessOf(deps, account, share)), awaitsMembers }
     const access = await advance(deps, batch, found)
     if (access !== found) batch.add(progresses, id, access.progress)
     const post = ownPost(access)

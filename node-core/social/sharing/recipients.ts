@@ -65,7 +65,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   const facts = ignoringViews(access)
   // A missed removal would also have changed the key, so a post is not even encrypted during a hold.
   const held = new Set<string>()
-  for (const { id } of rosters) if (await deps.delivery.sendGate.isHeld(account, id)) held.add(id)
+  for (const { id } of rosters) if (access.awaitsMembers || (await deps.delivery.sendGate.isHeld(account, id))) held.add(id)
   for (const id of candidates) {
     const permissions = permissionsOf(facts, knownViewer(access, id, blocked.has(id)))
     // A copy on a phone could not count its views. A phone gets no public share, but keeps one that becomes public.
@@ -92,7 +92,7 @@ export async function scopesOf(deps: SharingDeps, access: Access, published: num
   if (stateOf(access) !== 'active' || !policy.permissions.view) return {}
   if (policy.public) return { public: dayOf(published) }
   const scopes: Record<string, number> = {}
-  if (policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
+  if (access.awaitsMembers || policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
   const blocked = await deps.people.blocked(account)
   const { progress, madeDuringBlockOf } = access
   for (const roster of rosters) {

@@ -12,6 +12,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './access.ts'
+import { sendWhenSettled } from './awaited-members.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
 import { createConsentRequests } from './consent-requests.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
@@ -119,6 +120,7 @@ export function createSharing(
     // Tasks stop in reverse order, so waits are aborted first.
     tasks: [
       task,
+      sendWhenSettled(deps, publish),
       endingRequests,
       downloads.task,
       returnedFiles.task,

@@ -81,6 +81,16 @@ export const shares: Collection<StoredShare> = defineCollection<StoredShare>({
   },
 })
 
+/** By share: since when it waits for its circles' member lists. See `awaited-members.ts`. */
+export const awaitingMembers = defineCollection({
+  name: 'sharing.awaiting-members',
+  source: 'none',
+  subject: { post: 'key', shares: 'any' },
+  schema: time,
+  merge: lastWriter,
+  repeated: false,
+})
+
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */
 export const datedChanges = defineCollection({
   name: 'sharing.dated',

@@ -41,6 +41,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   if (share.hostedLink?.state !== 'live' && share.hostedLink?.deletingFrom.length) return [text('links.revoking'), CircleAlert]
   if (share.waitsFor) return [text(`places.state.withheld.${share.waitsFor}`), CircleAlert]
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
+  if (share.awaitsMembers && computer === undefined) return [text('places.state.members'), Clock]
   if (!delivery?.total) {
     if (isOwnLink && restored?.items.some(({ id }) => id === share.id)) return [text('places.state.link.restored'), CircleAlert]
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
@@ -132,6 +133,8 @@ export function Recipients({ share }: { share: Share }) {
       {outstanding.length > 0 &&
         (outcome ? (
           <p className={css.soft}>{text(`places.state.${outcome}.text`)}</p>
+        ) : share.awaitsMembers ? (
+          <p className={css.soft}>{text('places.state.members.text')}</p>
         ) : isSentToPhones(delivery) ? (
           <p className={css.soft}>{text('delta.sent.text')}</p>
         ) : (

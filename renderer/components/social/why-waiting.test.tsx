@@ -56,6 +56,12 @@ it.each([
   expect(shown(<ConnectionProgress connection={{ person, state: 'waiting' } as FriendConnection} />, trouble)).toContain(words)
 })
 
+it('says that a share waits for the member list, and not for a member', () => {
+  const delivery = { state: 'waiting', total: 1, delivered: 0, outstanding: [{ person }] }
+  const share = { state: 'active', policy: {}, delivery, awaitsMembers: true } as Share
+  expect(shown(<ShareState share={share} />)).toContain('Waiting for the member list')
+})
+
 it('names the inviter while the request waits in their mailbox', () => {
   const invite = { person, state: 'waiting', mailed: true } as FriendConnection
   expect(shown(<ConnectionProgress connection={invite} />)).toContain('after Bo has opened VIVIM')

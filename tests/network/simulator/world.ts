@@ -93,9 +93,13 @@ export async function startWorld(
     machines,
     network,
     quiet,
-    async wait(milliseconds: number): Promise<void> {
+    /** Like `wait`, for a world in which a node cannot become idle. */
+    advance(milliseconds: number): void {
       now += milliseconds
       time.advance(milliseconds)
+    },
+    async wait(milliseconds: number): Promise<void> {
+      world.advance(milliseconds)
       await quiet()
     },
     /** As on a relay, an envelope stays until the node has handled or rejected it, or it is too old. */

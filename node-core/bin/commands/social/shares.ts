@@ -52,11 +52,13 @@ const shareLines = ({
   url,
   stakeholders,
   noRecipients,
+  awaitsMembers,
   hostedLink,
 }: Share): string[] => [
   `${id}  ${state === 'revoked' && hostedLink?.deletingFrom.length ? 'revoking' : state}  ${truncate(oneLine(title || summary || `Untitled share, ${formatDateTime(created)}`), 80)}`,
   ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
   ...(noRecipients ? [`  ${noRecipientsTexts[noRecipients]}`] : []),
+  ...(awaitsMembers ? ['  Not sent to the circle yet. VIVIM first reads its mail, which may change who is in the circle.'] : []),
   ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
 ]
 

@@ -212,6 +212,10 @@ export const share = z
       .describe(
         'Why a scheduled or pending share will not leave: its conversation is private or deleted, it shows a word that is now hidden, or its text could not be checked.',
       ),
+    awaitsMembers: z
+      .boolean()
+      .optional()
+      .describe('True while its circles get nothing, because the node first reads its mail, which may change their members.'),
     title: z.string().nullable(),
     summary: z.string(),
     created: time,

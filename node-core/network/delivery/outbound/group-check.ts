@@ -14,7 +14,12 @@ export interface GroupCheck {
 }
 
 export function createGroupCheck(): GroupCheck {
-  const sendGate: SendGate = { verdict: async () => 'wait', isHeld: async () => true, settled: async () => {} }
+  const sendGate: SendGate = {
+    verdict: async () => 'wait',
+    isHeld: async () => true,
+    settled: async () => {},
+    isSettled: async () => false,
+  }
   let groupOfEarlier: GroupOfEarlier | undefined
   return {
     sendGate,
