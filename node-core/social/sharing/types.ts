@@ -56,7 +56,7 @@ export interface LinkedShare {
   readonly linkKey: string
   /** Whether its link on the node's own address is closed after a restore. */
   awaitsCheck(): Promise<boolean>
-  /** Errors: `private-conversation`, `not-found` and `saved-copy`, if it may reach nobody new. */
+  /** Fails if the share must not get new readers. Errors: `private-conversation`, `not-found` and `saved-copy`. */
   requireShareable(call: AccountCall): Promise<unknown>
   /** Error: `not-found` once revoked. */
   contents(): Promise<SharePackage>
