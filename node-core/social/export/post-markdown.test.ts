@@ -19,7 +19,14 @@ const reply = (id: string, name: string, text: string, more = {}) => ({
 const unit = (role: string, text: string, more = {}) => ({ role, kind: 'prose', text, first: true, ...more })
 const write = (content: object, more = {}, pathOf?: (index: number) => string) =>
   postMarkdown(
-    { author: person('Ada'), published: NOON, thread: [], content: { units: [], attachments: [], ...content }, ...more } as never,
+    {
+      author: person('Ada'),
+      own: true,
+      published: NOON,
+      thread: [],
+      content: { units: [], attachments: [], ...content },
+      ...more,
+    } as never,
     pathOf,
   )
 const treeOf = (markdown: string) => fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] })
@@ -154,4 +161,8 @@ it('lets no text add a heading to the file or close its quotation', () => {
     }),
     { numRuns: 200, seed: 1 },
   )
+})
+
+it('says that someone else’s post may lack replies', () => {
+  expect([true, false].map((own) => write({ comment: 'Hello' }, { own }).includes('lacks any replies'))).toEqual([false, true])
 })

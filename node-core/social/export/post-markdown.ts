@@ -173,6 +173,9 @@ export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefine
       : section('Conversation', conversation(post, attachment))),
     ...(stepsNotShared ? [`*Steps that the author did not share: ${stepsNotShared}.*`] : []),
     ...section('Replies', written(thread)),
+    ...(post.own
+      ? []
+      : ['*This file lacks any replies that had not reached this computer, for example while the author was offline.*']),
   ]
   return `${blocks.join('\n\n')}\n`
 }
