@@ -167,6 +167,7 @@ describe('content that has not synced yet', () => {
     await page.getByText('“garden.png” has not synced yet.').waitFor()
     await page.getByText('image/png').waitFor()
     expect(await axeFindings(page)).toEqual([])
+    expect(await page.locator('[data-toasts]').getByText('not synced').count()).toBe(0)
     await passRequests(page, '**/api/v1/blobs/**')
     await page.getByRole('button', { name: 'Try again' }).click()
     await page.getByRole('button', { name: 'garden.png, enlarge' }).locator('img').waitFor()

@@ -4,6 +4,7 @@ import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
 import { DotSeparated } from '../../dotted.tsx'
+import { useShownError } from '../../errors.ts'
 import { formatBytes } from '../../format/bytes.ts'
 import { ErrorNotice, Notice } from '../../notice.tsx'
 import css from './attachment.module.css'
@@ -13,6 +14,7 @@ export function FileError(props: { file: NonNullable<Unit['file']>; name: string
   const { file, name, error, again } = props
   const text = useText()
   const intl = useIntl()
+  useShownError(error)
   if (!isVivimError(error, 'blob-awaited')) return <ErrorNotice error={error} again={again} />
   const facts = [file.mime, file.size !== undefined && formatBytes(file.size, intl)]
   return (
