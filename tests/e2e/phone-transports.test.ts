@@ -56,7 +56,7 @@ it('with “Encrypt requests” on, a proxy between phone and node sees no token
 
   // Only the event stream can tell the open page about this change.
   await page.goto(`${proxy.origin}/settings/devices`)
-  await connection(page).getByText('HTTPS with encrypted requests').waitFor()
+  await connection(page).getByText('HTTP with encrypted requests').waitFor()
   const { items } = await http.json('devices.list')
   const { did } = items.find((device: { fingerprint: string }) => device.fingerprint === fingerprint)
   await page.getByText(fingerprint ?? '').waitFor()
@@ -85,7 +85,7 @@ it('ends the session whose token a proxy has seen, and hides later requests, whe
   await makeDevice(context, proxy.origin, await signIn(node.link))
   const page = await context.newPage()
   await page.goto(`${proxy.origin}/settings/devices`)
-  await connection(page).getByText('HTTPS', { exact: true }).waitFor()
+  await connection(page).getByText('HTTP', { exact: true }).waitFor()
   const authorization = /Bearer [\w.-]+/.exec(proxy.transcript())?.[0] ?? ''
   const withSeenToken = async () => (await fetch(`${node.origin}/api/v1/devices`, { headers: { authorization } })).status
   expect(await withSeenToken()).toBe(200)
@@ -164,7 +164,7 @@ it.for(['directly', 'through a relay'])(
     // `system/peer-link` checks that streams do not leak. The soak suite repeats that over WebRTC, with a request for each name.
     while (!relay && renames < (soak ? 35 : 1)) await renameAndWait()
     proxy.target = node.origin
-    await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTPS', { exact: true }).count())).toBe(1)
+    await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTP', { exact: true }).count())).toBe(1)
   },
 )
 

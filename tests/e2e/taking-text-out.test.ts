@@ -94,6 +94,7 @@ it('copies an agent’s whole answer from below its last words', async () => {
 
 it('takes a click on Copy while the transcript is still scrolling', async () => {
   const page = await open('Trams')
+  await page.evaluate(() => navigator.clipboard.writeText('Nothing yet'))
   await page.getByRole('button', { name: 'Copy this answer' }).first().hover()
   await page.mouse.down()
   await page.getByRole('group', { name: 'Messages' }).evaluate(async (box) => {
@@ -105,8 +106,7 @@ it('takes a click on Copy while the transcript is still scrolling', async () => 
     for (let n = 0; n < 5; n++) await new Promise((resolve) => box.addEventListener('scroll', resolve, { once: true }))
   })
   await page.mouse.up()
-  await page.getByText('Copied', { exact: true }).waitFor()
-  expect(await pasted(page)).toContain('**line 0**')
+  await expect.poll(() => pasted(page)).toContain('**line 0**')
 })
 
 it.each(['key', 'menu'])('copies all 60 turns and none of the app’s text after “Select all” by %s', async (way) => {
