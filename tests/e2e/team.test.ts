@@ -61,7 +61,7 @@ it('shows the sessions that one member shared in one review on another member’
   await ada.page.getByRole('button', { name: 'Share 2 sessions' }).waitFor()
   expect(await axeFindings(ada.page, ['light'])).toEqual([])
   await press(ada.page, 'Share 2 sessions')
-  await expect.poll(() => ada.page.getByRole('main').innerText()).toContain('You shared 2 sessions')
+  await expect.poll(() => ada.page.getByRole('main').textContent()).toContain('You shared 2 sessions')
   await expect.poll(async () => (await bo.call('feed.of-project', { project: ofBo })).items).toHaveLength(2)
 
   const post = bo.page.locator('article[data-post]').filter({ hasText: 'Round the tax' })
