@@ -31,9 +31,7 @@ function effectLines({ shares, widened, madePrivate, unanswered }: ProjectChange
       ({ name, conversations }) => `The token “${oneLine(name)}” can now read ${pluralize(conversations, 'more conversation')}.`,
     ),
     ...(madePrivate > 0
-      ? [
-          `${pluralize(madePrivate, 'conversation')} became private. An agent with a shell can still run “vivim show”, and a computer with VIVIM 0.4.0 or older ignores the rule.`,
-        ]
+      ? [`${pluralize(madePrivate, 'conversation')} became private. An agent with a shell can still run “vivim show”.`]
       : []),
     ...(unanswered ? [`${unanswered} of them may belong elsewhere. Decide with “vivim project questions”.`] : []),
     ...(shares.length > 0
