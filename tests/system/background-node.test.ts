@@ -181,9 +181,10 @@ registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, ur
   expect((await machine.done(['recall', '--hook', 'claude-code'], { input })).stdout).toContain('walnuts')
   const [{ id }] = (await machine.done(['list', '--json'])).json().items
   expect(await mcp.call('draft_share', { items: [id] })).toContain('Not sent')
+  expect((await machine.done(['status', '--json'])).json()).toMatchObject({ background: 'agents' })
   expect(hasLoaded('function fastify(')).toBe(false)
 
-  expect((await machine.done(['status', '--json'])).json()).toMatchObject({ background: 'agents' })
+  expect((await machine.done(['watch', '--json'])).json().items).not.toEqual([])
   expect([hasLoaded('function fastify('), (await holderOf(machine))?.pid]).toEqual([true, child.pid])
 })
 

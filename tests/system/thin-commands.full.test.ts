@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { isLocked } from '../../node-core/adapters/storage-sqlite/lock.ts'
 import { localAddress } from '../../node-core/http/listeners/local.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
@@ -32,6 +33,8 @@ it('loads no more modules for an everyday command than for “vivim list”', as
   expect(modules.join()).toContain('vivim.js')
   for (const [args, printed] of [
     [['reply', id, 'In May'], 'In May'],
+    [['status'], 'running for'],
+    [['status', '--json'], '"running":true'],
     [['feed'], 'Sow fennel'],
     [['feed', 'show', id], 'In May'],
     [['share', 'list'], id],
@@ -40,6 +43,13 @@ it('loads no more modules for an everyday command than for “vivim list”', as
     [['circle', 'list'], 'No circles yet.'],
   ])
     expect(await run(...args), args.join(' ')).toEqual({ modules, stdout: expect.stringContaining(printed) })
+})
+
+it('keeps the store locked after the node has reported its own status', async () => {
+  await using machine = await newMachine()
+  await using _ = await machine.serve()
+  await machine.done(['status'])
+  expect(isLocked(machine.data)).toBe(true)
 })
 
 it('does not repeat a reply whose answer was lost', async (context) => {

@@ -15,10 +15,10 @@ import type { Did } from '../../contract/ids.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
 import { type AcceptsOffline, connect } from '../client/connect.ts'
-import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
+import { inProcessClient } from '../client/in-process.ts'
 import { type Place, placeOf, signalFiles } from '../client/place.ts'
 import type { StoreKeychain } from '../secrets/store-keychain.ts'
-import { mcpEndpoint } from './endpoint.ts'
+import { type Host, mcpEndpoint } from './endpoint.ts'
 import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
 import type { Terminal } from './terminal.ts'
@@ -93,7 +93,7 @@ export function createContext(needs: {
   /** The directory containing the entry point. */
   folder: string
   /** The node in which a thin client's command runs. */
-  host?: Pick<InProcessNode, 'dispatch'> | undefined
+  host?: Host | undefined
   /** Served by the nodes that this context opens. */
   endpoint?: LocalEndpoint
   /** Desktop app only: the OS keychain proxied by the app, a callback for when keys move to another backend, and the system's proxy. */
@@ -108,7 +108,7 @@ export function createContext(needs: {
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
   let lastOpened: OpenStoreKeychain | undefined
   async function reach(accepts: AcceptsOffline, wishes?: OpenKeychainOptions): Promise<NodeClient> {
-    if (host) return inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account)
+    if (host) return { ...inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account), remote: !host.isOffline }
     const config = context.config()
     const node = await connect(config, account, accepts, async () => (await context.open(config, wishes)).node)
     if (terminal.interactive && !terminal.json) await (await import('./readers.ts')).sayUnchosenReadersOnce(context, node)

@@ -31,7 +31,12 @@ export interface Surroundings {
   readonly streams: Streams
   readonly environment: CommandRequest['environment']
   /** The node in which it runs, if any. */
-  readonly host?: (Pick<InProcessNode, 'dispatch'> & { readonly dataDirectory: string }) | undefined
+  readonly host?: Host | undefined
+}
+export interface Host extends Pick<InProcessNode, 'dispatch'> {
+  readonly dataDirectory: string
+  /** Whether it runs without the network. */
+  readonly isOffline: boolean
 }
 type Run = (args: readonly string[], signal: AbortSignal, surroundings: Surroundings) => Promise<number>
 
@@ -40,7 +45,7 @@ export async function runCollected(
   run: Run,
   { args, environment, input, columns }: CommandRequest,
   signal: AbortSignal,
-  host?: Surroundings['host'],
+  host?: Host,
 ): Promise<CommandReply> {
   const writes: ['stdout' | 'stderr', string][] = []
   const full = new AbortController()
@@ -73,9 +78,10 @@ export function commandEndpoint(run: Run): LocalEndpoint {
       // Dates are read and printed in the process's time zone.
       if (asked.version !== version || (asked.args[0] !== 'recall' && asked.environment['TZ'] !== process.env['TZ']))
         throw new VivimError('conflict')
+      const isOffline = response.hasHeader(OFFLINE_HEADER)
       // A node without the network may have to yield to the command, which only the client can decide.
-      if (forwardingOf(asked.args) === 'once' && response.hasHeader(OFFLINE_HEADER)) throw new VivimError('conflict')
-      const reply = await runCollected(run, asked, signal, { dispatch, dataDirectory })
+      if (forwardingOf(asked.args) === 'once' && isOffline) throw new VivimError('conflict')
+      const reply = await runCollected(run, asked, signal, { dispatch, dataDirectory, isOffline })
       if (reply.code !== 0 && isClosing()) throw new VivimError('unavailable')
       return reply
     })

@@ -3,6 +3,7 @@ import { forwardingOf } from './forward.ts'
 
 it.each([
   ['search beans', 'repeatable'],
+  ['status --json', 'repeatable'],
   ['feed --tag beans', 'once'],
   ['reply delete ID', 'once'],
   ['message send bo Hello', 'once'],

@@ -7,7 +7,7 @@ import { type Connection, send } from './request.ts'
 
 export const COMMANDS_PATH = '/commands'
 /** Any node runs these, and the client may repeat them. */
-const readingCommands = ['search', 'list', 'show', 'recall']
+const readingCommands = ['search', 'list', 'show', 'recall', 'status']
 /** These may write, so they must run only once. A name includes its subcommands. */
 const callingCommands = [
   ...['feed', 'reply', 'like', 'reshare', 'notifications', 'tag', 'untag', 'note'],
