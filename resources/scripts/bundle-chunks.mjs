@@ -8,12 +8,11 @@ import { basename } from 'node:path'
 /**
  * Returns a function that names a module's chunk. Modules share a chunk if the same programs use them, so the CLI and the threads
  * load none of the node's other code. Modules that no program loads at startup are left to the bundler.
- * @param {{ entries: string[], thin: string[], cli: string[], nodes: { node: string, features: string[] }[] }} paths Each `node` opens a
- * node, which loads every dynamic import of its `features`. `thin` and `cli` list the stages in which the command line's code loads.
+ * @param {{ entries: string[], thin: string[], cli: string[], nodes: string[] }} paths Only a process that opens a node loads the
+ * `nodes`. `thin` and `cli` list the stages in which the command line's code loads.
  * @returns {(id: string, graph: Graph) => string | null}
  */
 export function startupChunks({ entries, thin, cli, nodes }) {
-  const features = nodes.flatMap((one) => one.features)
   /** @type {Map<string, string> | undefined} */
   let names
 
@@ -21,12 +20,8 @@ export function startupChunks({ entries, thin, cli, nodes }) {
   function assign(graph) {
     const imports = (/** @type {string} */ id) => graph.getModuleInfo(id)?.importedIds ?? []
     const dynamic = (/** @type {string} */ id) => graph.getModuleInfo(id)?.dynamicallyImportedIds ?? []
-    const withoutNode = (/** @type {string} */ id) =>
-      [...imports(id), ...(features.includes(id) ? [] : dynamic(id))].filter((next) => !nodes.some(({ node }) => node === next))
-    const atStartup = [
-      ...[...entries, ...thin, ...cli].map((id) => [id]),
-      ...nodes.flatMap(({ node, features }) => [[node], features.flatMap(dynamic)]),
-    ].map((ids) => reachable(ids, imports))
+    const withoutNode = (/** @type {string} */ id) => [...imports(id), ...dynamic(id)].filter((next) => !nodes.includes(next))
+    const atStartup = [...entries, ...thin, ...cli, ...nodes].map((id) => reachable([id], imports))
     const sets = [...atStartup, ...entries.map((id) => reachable([id], withoutNode))]
     const modules = new Set(atStartup.flatMap((set) => [...set]).filter((id) => !entries.includes(id)))
     // The thin clients are one file. Every other command loads the first stage, so all of that is one more. What a thread needs stays apart.

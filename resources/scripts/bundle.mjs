@@ -19,7 +19,7 @@ const root = resolve(import.meta.dirname, '../..')
 const out = resolve(process.argv[2] ?? join(root, 'out'))
 
 /** The node's entry points: executables, worker threads and the models' process. */
-const programs = ['bin/*.ts', 'app/workers/{writer,importer,import-process,model-process}.ts', '**/*-thread.ts'].map(
+const programs = ['bin/{vivim,child}.ts', 'app/workers/{writer,importer,import-process,model-process}.ts', '**/*-thread.ts'].map(
   (pattern) => `node-core/${pattern}`,
 )
 const input = Object.fromEntries(
@@ -37,10 +37,7 @@ const chunkOf = startupChunks({
     'commands/server/background',
     'commands/index',
   ].map((name) => source(`bin/${name}.ts`)),
-  nodes: [
-    { node: source('http/server.ts'), features: [] },
-    { node: source('app/node.ts'), features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source) },
-  ],
+  nodes: [source('http/server.ts'), source('app/node.ts')],
 })
 
 /** From source, these modules compute their text. The bundle holds the result. */
@@ -58,6 +55,29 @@ const computedModules = new Map([
 ])
 /** @type {import('vite').Plugin} */
 const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }
+
+const featureLists = globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source)
+/**
+ * The feature lists import each feature dynamically, so that `app/migrations.ts` loads none from source. In the bundle only the node
+ * uses the lists, and it needs every feature. Each dynamic import would be one more file to load, so they become static.
+ * @type {import('vite').Plugin}
+ */
+const staticFeatures = {
+  name: 'static-features',
+  enforce: 'pre',
+  transform(code, id) {
+    if (!featureLists.includes(id)) return undefined
+    /** @type {string[]} */
+    const imports = []
+    const body = code.replaceAll(/await import\(('[^']+')\)/g, (_, path) => {
+      const name = `importedFeature${imports.length}`
+      imports.push(`import * as ${name} from ${path}`)
+      return name
+    })
+    // The imports go last, which keeps the line numbers.
+    return { code: [body, ...imports].join('\n'), map: null }
+  },
+}
 
 /**
  * MathJax imports a default font of 1 MB, which it ignores when it is given another one.
@@ -125,7 +145,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineText, withoutDefaultFont, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
+  plugins: [inlineText, staticFeatures, withoutDefaultFont, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
