@@ -49,6 +49,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'share-page': { size: 200, needs: ['chromium'] },
   'share-redactions': { needs: ['release'] },
   'social': { size: 1 },
+  'start-cpu': { needs: ['release'] },
   'sync-initial': { size: 200 },
   'ui': { size: LIBRARY, needs: ['chromium'] },
   'update-cost': { needs: ['chromium'] },
