@@ -82,7 +82,9 @@ export async function generateAccount(cleanup: AsyncDisposableStack, size: numbe
     const [user, from] = n % 4 === 3 ? [ben, bens] : [ana, own]
     const policy = n % 5 === 4 ? { public: true } : { circles: [circle] }
     const comment = `${sentence(n)} #topic${n % 7}`
-    posts.unshift((await user.call('shares.create', { items: [from.chats[n % from.chats.length]], comment, policy })).id)
+    // The first chat is shared once at each size, so that the answers about it are equally long.
+    const items = [from.chats[n === 0 ? 0 : 1 + (n % (from.chats.length - 1))]]
+    posts.unshift((await user.call('shares.create', { items, comment, policy })).id)
   }
   await delivered()
   // A tenth of the replies are in one thread.
