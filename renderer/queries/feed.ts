@@ -1,16 +1,14 @@
 /** Pages of the feed that keep their posts, so that a reload changes counts and removes posts but never moves the rest. */
 
 import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { useEffect } from 'react'
 import { MAX_KNOWN_ITEMS } from '../../node-core/contract/api/fields.ts'
 import { type FeedItem, feed, inCards } from '../../node-core/contract/api/social/feed.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
-import type { Output } from '../../node-core/contract/method.ts'
 import { occursIn } from '../../node-core/contract/subjects.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useOffline } from '../app/offline-context.tsx'
 import { type Cards, type CardsInput, readCards } from '../read-cards.ts'
-import { keyOf, readOptions } from './api.ts'
+import { keyOf } from './api.ts'
 import { useWrite } from './write.ts'
 
 export interface FeedFilter {
@@ -37,7 +35,6 @@ interface PagePosts {
   beyond: FeedItem[]
 }
 
-const PULL_AFTER_MS = 300
 const PAGE_SIZE = 12
 /** How many requests may look for a page's posts, which newer ones have pushed back. */
 const MAX_REQUESTS = 10
@@ -93,21 +90,6 @@ export function useCards(input: CardsInput, enabled: boolean) {
       readCards(call, input, client.getQueryData<Cards>(queryKey)?.items, signal),
     enabled,
   })
-}
-
-export type Thread = Output<(typeof feed)['feed.thread']>
-
-/** Shows what is stored, and only then has the node ask the author for missing replies. Nothing is kept after leaving. */
-export function useThread(id: string) {
-  const client = useClient()
-  const thread = useQuery({ ...readOptions(client, feed['feed.thread'], { id, stored: true }), gcTime: 0 })
-  const isRemote = thread.data?.post.own === false
-  useEffect(() => {
-    if (!isRemote) return
-    const timer = setTimeout(() => client.call(feed['feed.thread'], { id }).catch(() => {}), PULL_AFTER_MS)
-    return () => clearTimeout(timer)
-  }, [client, id, isRemote])
-  return thread
 }
 
 type Reaction = 'feed.like' | 'feed.unlike' | 'feed.reshare' | 'feed.unreshare'

@@ -82,6 +82,19 @@ it('answers the social screens from encrypted copies that it fetched before they
     expect([words, plain.includes(words), raw.includes(words)]).toEqual([words, true, false])
 })
 
+it('answers a request for any page of a thread with the whole thread while offline', async () => {
+  const id = await post('Which day?')
+  for (const text of ['Monday', 'Friday']) await ada.call('feed.reply', { id, text })
+  await settled(ada, bo)
+  const { next: cursor } = await ada.call('feed.thread', { id, limit: 1 })
+  await phone.visit()
+  await phone.call('feed.reply', { id, text: 'Tuesday' })
+  for (const input of [{ limit: 1 }, { cursor }]) {
+    const { replies, next } = await phone.call('feed.thread', { id, ...input })
+    expect([replies.map(({ text }) => text), next]).toEqual([['Monday', 'Friday', 'Tuesday'], undefined])
+  }
+})
+
 it('shows what waits after a reload, and sends each once and in order although answers are lost', async () => {
   const id = await post('Who bakes?')
   await phone.visit()

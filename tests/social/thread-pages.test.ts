@@ -54,3 +54,11 @@ it('refuses a malformed cursor', async () => {
   const { id } = await thread()
   await expect(ada.call('feed.thread', { id, cursor: 'nonsense' })).rejects.toMatchObject({ code: 'bad-request' })
 })
+
+it('says that the outcome is on a later page until that page is read', async () => {
+  const { id, first } = await thread()
+  const isLater = async (limit: number) => (await ada.call('feed.thread', { id, limit })).hasNotableLater
+  expect(await isLater(1)).toBe(false)
+  await ada.call('feed.pin-reply', { id: first[1] })
+  expect([await isLater(1), await isLater(2)]).toEqual([true, false])
+})

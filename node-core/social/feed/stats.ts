@@ -7,7 +7,7 @@ import type { ReplyBody } from './messages.ts'
 import { isNamedBy } from './outcome.ts'
 import { loggedResponses, outcomeId, postOfGroup, type ResponseCounts, type StoredReply, unlessEmpty } from './responses.ts'
 import { savedPosts } from './save.ts'
-import { cursorsOf } from './thread-pages.ts'
+import { cursorsOf, lastNotableOf } from './thread-pages.ts'
 
 type Excerpt = Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string }
 
@@ -20,6 +20,7 @@ export interface PostStats extends ResponseCounts {
   latest: Excerpt[]
   /** The order of the replies, so that a page of the thread decrypts only its own. */
   cursors: readonly Cursor[]
+  lastNotable: Cursor | undefined
   /** The signed reply that the post's pin names. The fields in `body` decide whether the post's current audience may see the reply. */
   outcome: (Excerpt & { body: Pick<ReplyBody, 'public' | 'parent'> }) | undefined
 }
@@ -74,6 +75,7 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
       ...counted,
       outcome: outcomes[n],
       cursors: cursorsOf(threads[n] ?? []),
+      lastNotable: lastNotableOf(threads[n] ?? [], outcomes[n]?.id),
       saved: saved[n],
       repliers: new Map([...Map.groupBy(threads[n] ?? [], ({ author }) => author)].map(([who, own]) => [who, own.length])),
       latest: (threads[n] ?? []).slice(-LATEST_REPLIES).reverse().map(excerptOf),

@@ -10,6 +10,14 @@ const cursorPattern = /^\d{16}_[a-z2-7]{26}$/
 export const cursorsOf = (replies: readonly StoredReply[]): Cursor[] =>
   replies.map(({ id, body }) => `${String(body.published).padStart(TIME_DIGITS, '0')}_${id}` as Cursor).sort()
 
+/** The cursor of the newest reply that is the outcome, quotes a passage, or answers a reply that quotes one. */
+export function lastNotableOf(replies: readonly StoredReply[], outcome: string | undefined): Cursor | undefined {
+  const quoting = new Set(replies.flatMap(({ id, body }) => (body.passage ? id : [])))
+  return cursorsOf(replies.filter(({ id, body }) => id === outcome || quoting.has(id) || quoting.has(body.parent?.id ?? ''))).at(
+    -1,
+  )
+}
+
 /** The ids of the replies after `cursor`. Error: `bad-request` for a malformed cursor. */
 export function pageAfter(
   cursors: readonly Cursor[],

@@ -142,6 +142,7 @@ export function createViews(deps: FeedDeps) {
         latest: _latest,
         outcome: _outcome,
         cursors: _cursors,
+        lastNotable: _lastNotable,
         repliers: byWriter,
         ...counts
       } = stats[n] ?? missing()
@@ -293,10 +294,11 @@ export function createViews(deps: FeedDeps) {
       post: string,
       cursor: string | undefined,
       limit: number,
-    ): Promise<{ replies: Reply[]; next: Cursor | null }> {
+    ): Promise<{ replies: Reply[]; next: Cursor | null; hasNotableLater: boolean }> {
       const [stats] = await statsOf(account, [post])
       const { ids, next } = pageAfter(stats?.cursors ?? [], cursor, limit)
-      return { replies: await shownReplies(account, post, (await responses.getMany(account, ids)).filter(isReply)), next }
+      const replies = await shownReplies(account, post, (await responses.getMany(account, ids)).filter(isReply))
+      return { replies, next, hasNotableLater: next !== null && (stats?.lastNotable ?? '') > next }
     },
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
     reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({

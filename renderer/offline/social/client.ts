@@ -142,6 +142,14 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     return kind && deps.capabilities.includes(actionMethods[kind].capability) ? kind : undefined
   }
 
+  /** Asks for what `input` leaves out, if a waiting action may have to show there: on an unchanged card, or on another page of a thread. */
+  async function inputForAll(method: Method, input: Input): Promise<Input | undefined> {
+    const isThread = method === feed['feed.thread']
+    if (!isThread && input['known'] === undefined) return undefined
+    if (!(await queue.all().catch(() => [])).some(isDue)) return undefined
+    return isThread ? { id: input['id'], stored: input['cursor'] ? true : input['stored'] } : { ...input, known: undefined }
+  }
+
   async function call(method: Method, input: Input, signal?: AbortSignal): Promise<unknown> {
     const kind = actionKindOf(method)
     if (kind === 'delete-message' || kind === 'delete-reply')
@@ -153,9 +161,8 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     const kept = reads.get(method)
     if (!kept) return await base.call(method, input, signal)
     async function ask(limited: AbortSignal): Promise<unknown> {
-      // A waiting action must show on cards that have not changed on the node.
-      const needsAll = input['known'] !== undefined && (await queue.all().catch(() => [])).some(isDue)
-      const answer = await base.call(method, needsAll ? { ...input, known: undefined } : input, limited)
+      const all = await inputForAll(method, input)
+      const answer = await base.call(method, all ?? input, limited)
       if (method === feed['feed.list']) noteFeedPage(answer as Output<(typeof feed)['feed.list']>)
       if (method === feed['feed.thread']) deps.opened((answer as Output<(typeof feed)['feed.thread']>).post.id)
       return await withActions(method, input, answer, (action) => isDue(action) && !sending.has(action.id))

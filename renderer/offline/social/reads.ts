@@ -25,7 +25,6 @@ export function createSocialReads(
   const add = <M extends Method>(method: M, read: (input: z.input<M['input']>) => Promise<Output<M> | undefined>) =>
     reads.set(method, read as Read)
   const verbatim: readonly Method[] = [
-    feed['feed.thread'],
     posts['posts.open'],
     shares['shares.list'],
     chats['chats.messages'],
@@ -37,6 +36,8 @@ export function createSocialReads(
     notifications['notifications.list'],
   ]
   for (const method of verbatim) reads.set(method, (input) => get(method, input))
+  // The copy is the whole thread, so it answers a request for any page.
+  add(feed['feed.thread'], ({ id }) => get(feed['feed.thread'], { id }))
 
   /** The copy is one long page, and an open feed continues from the middle of it. */
   async function feedFrom(cursor: string | undefined): Promise<Output<(typeof feed)['feed.list']> | undefined> {

@@ -11,7 +11,7 @@ import { Button, IconButton } from '../../components/button.tsx'
 import { OutcomeLink } from '../../components/social/outcome-link.tsx'
 import { filesOf, type LoadFile } from '../../components/social/post-body.tsx'
 import { Actions, PostByline } from '../../components/social/post-card.tsx'
-import type { Thread } from '../../queries/feed.ts'
+import { replyCount, type Thread } from '../../queries/thread.ts'
 import { useWrite } from '../../queries/write.ts'
 import { SharedReader } from '../reader/shared/shared-reader.tsx'
 import css from './discussion.module.css'
@@ -136,7 +136,7 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
         hasPane && (
           <aside
             className={css.pane}
-            aria-label={text('updates.replies', { count: replies.length })}
+            aria-label={text('updates.replies', { count: replyCount(thread) })}
             onKeyDown={(event) => event.key === 'Escape' && !event.defaultPrevented && closePane()}
           >
             <Replies thread={thread} target={pane} sent={pane === 'replies' ? sent?.id : undefined} show={show}>

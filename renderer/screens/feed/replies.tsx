@@ -14,9 +14,10 @@ import { Entry } from '../../components/social/post-card.tsx'
 import { ReplyMenu } from '../../components/social/post-menu.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
-import type { Thread } from '../../queries/feed.ts'
+import { replyCount, type Thread } from '../../queries/thread.ts'
 import { Ticks } from '../chats/ticks.tsx'
 import discussion from './discussion.module.css'
+import { MoreReplies } from './more-replies.tsx'
 import { Quotation } from './passage-reply.tsx'
 import { ReplyEditor, useReplyEditing } from './reply-editor.tsx'
 import { ReplyForm } from './reply-form.tsx'
@@ -34,7 +35,8 @@ interface Props {
 }
 
 /** A post's replies, each followed by its answers. The outcome comes first, even if it answers another reply. */
-export function Replies({ thread: { post, replies, muted }, target, sent, show, children }: Props) {
+export function Replies({ thread, target, sent, show, children }: Props) {
+  const { post, replies, muted, next } = thread
   const text = useText()
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
@@ -48,12 +50,20 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
     ({ parent, outcome }) => (parent && byId.has(parent) && !outcome ? parent : null),
   )
   const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
+  const listed = under(null)
+  // After a press on the button for more, the user continues at the first reply that it adds. That may be an answer further up.
+  const [before, setBefore] = useState<{ ids: ReadonlySet<string>; next: Thread['next'] }>()
+  const [firstAdded, setFirstAdded] = useState<string>()
+  if (before && before.next !== next) {
+    setBefore(undefined)
+    setFirstAdded(listed.find(({ id }) => !before.ids.has(id))?.id)
+  }
   if (replies.length === 0) return null
   return (
     <div>
       <div className={discussion.head}>
         <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
-          {text('updates.replies', { count: replies.length })}
+          {text('updates.replies', { count: replyCount(thread) })}
         </h2>
         <ActionButton
           kind="quiet"
@@ -63,7 +73,7 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
         />
         {children}
       </div>
-      {under(null).map((reply) => (
+      {listed.map((reply) => (
         <ReplyCard
           key={reply.id}
           reply={reply}
@@ -73,8 +83,10 @@ export function Replies({ thread: { post, replies, muted }, target, sent, show, 
           show={show}
           current={reply.id === target}
           justSent={reply.id === sent}
+          isFirstAdded={reply.id === firstAdded}
         />
       ))}
+      {next && <MoreReplies pressed={() => setBefore({ ids: new Set(byId.keys()), next })} />}
       {replies.some(({ delivery }) => delivery?.state === 'waiting') && <OwnTrouble />}
     </div>
   )
@@ -87,6 +99,7 @@ function ReplyCard({
   post,
   current,
   justSent,
+  isFirstAdded,
   show,
 }: {
   reply: Reply
@@ -96,6 +109,7 @@ function ReplyCard({
   post: FeedItem
   current: boolean
   justSent: boolean
+  isFirstAdded: boolean
   show: Props['show']
 }) {
   const { id, author, parent, published, edited, warning, verified, delivery, approval, outcome } = reply
@@ -110,6 +124,10 @@ function ReplyCard({
   useEffect(() => {
     if (current) card.current?.focus()
   }, [current])
+  useEffect(() => {
+    // After a failure, the page may arrive when the user is already writing.
+    if (isFirstAdded && !document.activeElement?.matches('textarea')) card.current?.focus()
+  }, [isFirstAdded])
   useEffect(() => {
     if (justSent) card.current?.scrollIntoView({ block: 'nearest' })
   }, [justSent])

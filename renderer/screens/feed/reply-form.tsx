@@ -1,4 +1,4 @@
-import { type Ref, useEffect, useImperativeHandle, useRef } from 'react'
+import { type Ref, use, useEffect, useImperativeHandle, useRef } from 'react'
 import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../node-core/contract/api/social/web-links.ts'
@@ -15,6 +15,7 @@ import { MessageField } from '../../components/social/message-field.tsx'
 import css from '../../components/social/social.module.css'
 import { useContacts } from '../../queries/contacts.ts'
 import { useRead } from '../../queries/social.ts'
+import { ThreadPagingContext } from '../../queries/thread.ts'
 import { useWrite } from '../../queries/write.ts'
 import discussion from './discussion.module.css'
 import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
@@ -60,6 +61,7 @@ export function ReplyForm({ post, parent, units = [], focused, mayQuote, sent, r
   const contacts = useContacts(enabled && isPublic).filter(
     ({ handle, deltaChat }) => isPublic && !deltaChat && handle.includes('@'),
   )
+  const paging = use(ThreadPagingContext)
   const input = { text: draft.text, quote, passage: draft.passage }
   const { run, error, isPending } = useWrite(
     async (call, { text: words, quote }: typeof input) => {
@@ -70,7 +72,10 @@ export function ReplyForm({ post, parent, units = [], focused, mayQuote, sent, r
       return undefined
     },
     {
-      answered: (_, given) => finish(given),
+      answered(reply, given) {
+        if (reply) paging?.include(reply.id)
+        return finish(given)
+      },
       done: (reply) => reply && sent(reply),
       // The key's reply was deleted, so the next press makes a new one.
       failed: (cause) => isVivimError(cause, 'already-there') && change({}),

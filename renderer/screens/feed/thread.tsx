@@ -22,8 +22,8 @@ import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
 import { SeenMark } from '../../components/social/seen-mark.tsx'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
-import { type Thread, useThread } from '../../queries/feed.ts'
 import { useSnapshot } from '../../queries/social.ts'
+import { type Thread, ThreadPagingContext, useThread } from '../../queries/thread.ts'
 import { Skeleton } from '../reader/transcript/skeleton.tsx'
 import { NoReplies } from './no-replies.tsx'
 import { PostReader } from './post-reader.tsx'
@@ -33,7 +33,8 @@ import { ReplyForm } from './reply-form.tsx'
 /** The fragment is `reply` to write one, `replies` to read them, or the id of the reply to show. */
 export default function ThreadScreen({ id }: { id: string }) {
   const text = useText()
-  const { data, error } = useThread(id)
+  const target = useLocationProperty(() => location.hash.slice(1))
+  const { data, error, paging } = useThread(id, target)
   const now = useClock()
   // A revoked or expired post must disappear, although the query still holds it.
   const isGone = isVivimError(error, 'not-found', 'bad-request') || (error !== null && (data?.post.expires ?? Infinity) <= now())
@@ -41,7 +42,9 @@ export default function ThreadScreen({ id }: { id: string }) {
     <ErrorSubject value="post">
       {data && !isGone ? (
         <PostMentions post={data.post.id}>
-          <OpenPost key={data.post.id} thread={data} />
+          <ThreadPagingContext value={paging}>
+            <OpenPost key={data.post.id} thread={data} target={target} />
+          </ThreadPagingContext>
           <SeenMark post={data.post} />
         </PostMentions>
       ) : error ? (
@@ -61,12 +64,11 @@ export default function ThreadScreen({ id }: { id: string }) {
 }
 
 /** A conversation opens in the reader. A post without one, or one that is still covered, is a page with its replies. */
-function OpenPost({ thread }: { thread: Thread }) {
+function OpenPost({ thread, target }: { thread: Thread; target: string }) {
   const text = useText()
   const { download } = useClient()
   const { post } = thread
   const { id, limited, updated } = post
-  const target = useLocationProperty(() => location.hash.slice(1))
   const [sent, setSent] = useState<string>()
   const [isUncovered, setUncovered] = useState(false)
   // Only a press spends a view, so that content is no query, which could be repeated. An edit takes it away.

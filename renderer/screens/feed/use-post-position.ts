@@ -1,7 +1,7 @@
 import { useCallback } from 'react'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useIsAway } from '../../app/offline-context.tsx'
-import type { Thread } from '../../queries/feed.ts'
+import type { Thread } from '../../queries/thread.ts'
 import { useWrite } from '../../queries/write.ts'
 import { type Position, positionOf } from '../reader/transcript/positions.ts'
 import type { StorePlace } from '../reader/transcript/use-scroll-position.ts'

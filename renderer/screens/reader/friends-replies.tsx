@@ -9,6 +9,7 @@ import { quotableText } from '../../../node-core/text/passages.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { keyOf, useRead } from '../../queries/api.ts'
 import type { Unit } from '../../queries/library/units.ts'
+import { readThread } from '../../queries/thread.ts'
 import { useAfterText } from './after-text.ts'
 import { isSourceOf } from './shared-text.ts'
 
@@ -29,7 +30,7 @@ export function FriendsReplies({ conversation, children }: { conversation: Conve
       queryKey: [...keyOf(feed['feed.thread']), 'passages', id],
       meta: { shows: feed['feed.thread'].shows },
       async queryFn({ signal }: { signal: AbortSignal }): Promise<Placed[]> {
-        const { post, replies } = await call(feed['feed.thread'], { id, stored: true }, signal)
+        const { post, replies } = await readThread(call, id, signal)
         if (!replies.some(({ passage }) => passage)) return []
         const content = post.truncated ? (await call(shares['shares.get'], { share: id }, signal)).content : post.content
         return replies.flatMap((reply): Placed[] => {

@@ -216,6 +216,10 @@ export const feed = defineMethods({
       post: feedItem,
       replies: z.array(reply),
       next: cursor.nullish().describe('With `limit` or `cursor`: null on the last page.'),
+      hasNotableLater: z
+        .boolean()
+        .optional()
+        .describe('Whether a later page has the outcome, a reply that quotes a passage, or an answer to such a reply.'),
       muted: z.boolean().optional(),
       position: z.object({ index: count, above }).optional().describe('From `feed.set-position`, moved along with later edits.'),
     }),
