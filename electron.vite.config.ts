@@ -86,12 +86,18 @@ const withoutFilePatterns = {
  */
 const chunkGroups = [
   { name: 'start', tags: ['$initial' as const] },
+  // What chooses the feed as the first screen, and what the feed shares with the next group, which it must not wait for.
+  {
+    name: 'news',
+    test: /[\\/](?:(?:coming-back|news-start|circle-links)\.tsx|save-file\.ts|api[\\/]computers\.ts|maximize-2\.mjs)$/,
+  },
   // The parts of the frame that load once the first screen has its data.
   {
     name: 'frame',
-    test: /[\\/](live-social|realtime|prefetch-links|unread-badge|unread-count|circle-links|coming-back|news-start|delivery-warnings|following-button|new-devices|open-library|own-avatar|problems-button|profile-links)\.tsx$/,
+    test: /[\\/](live-social|realtime|prefetch-links|unread-badge|unread-count|delivery-warnings|following-button|new-devices|open-library|own-avatar|problems-button|profile-links)\.tsx$/,
   },
   { name: 'feed', test: /[\\/]screens[\\/]feed[\\/]feed\.tsx$/ },
+  { name: 'overlays', test: /[\\/]overlays[\\/](?:modal|pressed-menu)\.tsx$/ },
 ].map((group, at, { length }) => ({ ...group, priority: length - at }))
 
 // `npm run build` puts all of it into one folder; see resources/scripts/bundle.mjs for the node itself.
@@ -144,7 +150,7 @@ export default defineConfig({
       // The content policy allows files of the page's own, not data: addresses.
       assetsInlineLimit: 0,
       minify: true,
-      chunkSizeWarningLimit: 700,
+      chunkSizeWarningLimit: 720,
       rolldownOptions: {
         input: join(root, 'renderer/index.html'),
         output: {

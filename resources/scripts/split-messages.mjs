@@ -1,16 +1,18 @@
 // @ts-check
-// A catalogue would be a quarter of the first screen's script. The built page loads the messages of that screen first, and
-// the rest together with the first component that is loaded on demand.
+// A catalogue would be a quarter of the first screen's script. The built page loads the messages of the library and the feed
+// first, and the rest together with the first other component that is loaded on demand.
 import { globSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { pack } from '../../renderer/messages/packed.ts'
 
 const catalogue = /\/renderer\/messages\/(\w+)\/index\.ts(\?rest)?$/
-const componentImport = /(?<!typeof )\bimport\('[^']+\.tsx'\)/g
+const componentImport = /(?<!typeof )\bimport\('([^']+\.tsx)'\)/g
+/** The components that are loaded on demand before the feed's first card. */
+const feedParts = ['screens/feed/feed.tsx', 'app/shell/news-start.tsx', 'app/shell/coming-back.tsx', 'app/shell/circle-links.tsx']
 
-/** The source of what can run before a component is loaded on demand: the entry with its imports, and all that is no component. */
+/** The source of what can run before the rest is loaded: the entry and `feedParts` with their imports, and all that is no component. */
 function firstSources(/** @type {string} */ renderer) {
-  const paths = new Set([join(renderer, 'main.tsx')])
+  const paths = new Set(['main.tsx', ...feedParts].map((path) => join(renderer, path)))
   for (const path of paths)
     for (const [, target = ''] of readFileSync(path, 'utf8').matchAll(
       /^(?:import|export) (?!type )[^']*from '(\.[^']+\.tsx?)'/gm,
@@ -53,7 +55,9 @@ export const splitMessages = /** @type {const} */ ({
   /** @param {string} code @param {string} id */
   transform(code, id) {
     if (!/\/renderer\/.*\.tsx?$/.test(id) || id.includes('/node_modules/')) return undefined
-    const changed = code.replaceAll(componentImport, 'withAllMessages($&)')
+    const isFeedPart = (/** @type {string} */ target) =>
+      feedParts.some((part) => posix.join(posix.dirname(id), target).endsWith(`/renderer/${part}`))
+    const changed = code.replaceAll(componentImport, (call, target) => (isFeedPart(target) ? call : `withAllMessages(${call})`))
     return changed === code ? undefined : `import { withAllMessages } from '/messages/index.ts';${changed}`
   },
 })

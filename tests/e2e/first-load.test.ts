@@ -1,12 +1,14 @@
 /** How much script comes before the first conversation is seen, in a browser that was never here; and what comes late. */
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { setUpWith } from '../kit/requires.ts'
 
 /** Bytes of script, gzipped. */
@@ -96,4 +98,29 @@ it('shows a conversation less than 200 ms after the reader’s code has loaded',
   }
   await expect.poll(shown, { interval: 20 }).toBeGreaterThan(0)
   expect(waited).toBeLessThan(200)
+})
+
+// If the card does not appear, a module that the feed shares with a later group belongs in `news` (electron.vite.config.ts).
+it('shows the feed with at most 1.1 MB of script while all other script is held back', async () => {
+  const { call } = socketClient(socketOf(machine), undefined)
+  await call('profile.set', { handle: 'ada' })
+  await call('shares.create', { items: [], comment: 'Good evening', policy: { public: true } })
+  const page = await (await browser.newContext({ locale: 'en' })).newPage()
+  await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))
+  // Each name passes once, so the second part of the catalogue does not.
+  const names = new Set(['index', 'rolldown-runtime', 'en', 'packed', 'news', 'feed'])
+  let bytes = 0
+  await page.route(/\/assets\/.*\.js$/, async (route) => {
+    const { pathname } = new URL(route.request().url())
+    const name = [...names].find((one) => pathname.startsWith(`/assets/${one}-`))
+    if (!name) return
+    names.delete(name)
+    const { size } = await stat(`out/renderer${pathname}`)
+    bytes += size
+    await route.continue()
+  })
+  const link = new URL((await machine.done(['link'])).stdout.trim())
+  await page.goto(`${link.origin}/feed${link.hash}`, { waitUntil: 'commit' })
+  await page.locator('article[data-post]', { hasText: 'Good evening' }).getByRole('button', { name: 'Post menu' }).waitFor()
+  expect(bytes).toBeLessThanOrEqual(1_100_000)
 })

@@ -1,8 +1,10 @@
-import { MenuButton, MenuProvider } from '@ariakit/react'
 import { Ellipsis } from 'lucide-react'
 import { type RefObject, useEffect, useRef, useState } from 'react'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 import buttons from '../button.module.css'
-import { type Action, PopupMenu } from './popup-menu.tsx'
+import type { Action } from './popup-menu.tsx'
+
+const pressedMenu = lazyComponent(() => import('./pressed-menu.tsx'))
 
 /** An overflow menu with separators between `groups`. Each message has one, so it is a plain button until its first press. */
 export function ActionMenu(props: {
@@ -15,13 +17,12 @@ export function ActionMenu(props: {
   const { label, groups, quiet } = props
   const own = useRef<HTMLButtonElement>(null)
   const ref = props.ref ?? own
-  // `detail` tells a key from a pointer, which decides where the menu puts the focus.
-  const [press, setPress] = useState<{ detail: number }>()
+  const [detail, setDetail] = useState<number>()
+  // The menu library is large, so it loads after the button is shown. A press reports a failure to load it.
   useEffect(() => {
-    if (!press) return
-    ref.current?.focus({ preventScroll: true })
-    ref.current?.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true, ...press }))
-  }, [press, ref])
+    const timer = setTimeout(() => pressedMenu.begin().catch(() => {}))
+    return () => clearTimeout(timer)
+  }, [])
   const button = {
     ref,
     'className': buttons['icon'],
@@ -30,25 +31,21 @@ export function ActionMenu(props: {
     'data-quiet': quiet,
     'children': <Ellipsis size={16} aria-hidden />,
   }
-  if (!press)
+  if (detail === undefined)
     return (
       <button
         {...button}
         type="button"
         aria-haspopup="menu"
         aria-expanded={false}
-        onClick={({ detail }) => setPress({ detail })}
+        onClick={(event) => setDetail(event.detail)}
         onKeyDown={(event) => {
           if (event.key !== 'ArrowDown' || event.altKey) return
           event.preventDefault()
-          setPress({ detail: 0 })
+          setDetail(0)
         }}
       />
     )
-  return (
-    <MenuProvider placement="bottom-end">
-      <MenuButton {...button} />
-      <PopupMenu groups={groups} />
-    </MenuProvider>
-  )
+  const waiting = <button {...button} type="button" aria-busy />
+  return <pressedMenu.Part button={button} groups={groups} detail={detail} meanwhile={waiting} />
 }

@@ -7,7 +7,7 @@ import { useText } from '../../app/language/language.tsx'
 import { CardPicture, cardMedia } from './card-media.tsx'
 import { LinkedCard } from './linked-card.tsx'
 import css from './post.module.css'
-import { useShareFiles } from './share-card.tsx'
+import { useShareFiles } from './share-files.ts'
 
 /** The short form of a post: its card, the post that it quotes, and its first pictures. Hashtags link to `hashtags` followed by the tag. */
 export function PostExcerpt({ post, hashtags }: { post: FeedItem; hashtags?: string | undefined }) {

@@ -1,11 +1,9 @@
-import type { ReactNode } from 'react'
 import { useState } from 'react'
-import { MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
+import { type Profile, people } from '../../../node-core/contract/api/social/people.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useFollowersApply } from '../../queries/applies.ts'
-import { useProfile } from '../../queries/social.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
 import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'
@@ -16,9 +14,7 @@ import { Form } from '../forms/form.tsx'
 import { useObjectUrl } from '../hooks/use-object-url.ts'
 import { More, Rare } from '../more.tsx'
 import { ErrorNotice } from '../notice.tsx'
-import { Pending } from './controls.tsx'
 import { Avatar } from './person.tsx'
-import { saveName } from './save-name.ts'
 import css from './social.module.css'
 
 const AVATAR_PIXELS = 320
@@ -101,21 +97,5 @@ export function ProfileForm({ profile, saved }: { profile: Profile; saved?: () =
         ))}
       </More>
     </Form>
-  )
-}
-
-/** Asks for a profile before showing anything that needs one. */
-export function NeedsProfile({ children }: { children: ReactNode }) {
-  const text = useText()
-  const { data, error } = useProfile()
-  if (!data) return <Pending error={error} />
-  if (data.profile) return children
-  return (
-    <div className={css.card}>
-      <p>{text('social.profile.lead')}</p>
-      <Form submit={text('social.profile.create')} action={(call, field) => saveName(call, field('name'))}>
-        <Field label={text('social.profile.name')} name="name" required limit={MAX_NAME_LENGTH} />
-      </Form>
-    </div>
   )
 }

@@ -1,24 +1,11 @@
 import { useMemo } from 'react'
 import { Link } from 'wouter'
-import { posts } from '../../../node-core/contract/api/social/posts.ts'
-import { type CardSource, cardOf } from '../../../node-core/contract/social/card.ts'
-import { useClient } from '../../app/client-context.tsx'
+import { cardOf } from '../../../node-core/contract/social/card.ts'
 import { useText } from '../../app/language/language.tsx'
 import { cardMedia } from './card-media.tsx'
 import { LinkedCard } from './linked-card.tsx'
-import { type LoadFile, PostBody } from './post-body.tsx'
-
-export interface ShareProps {
-  id: string
-  post: CardSource
-  /** The post is the version in a consent request, and not one of the user's own. */
-  review?: true | undefined
-}
-
-export function useShareFiles({ id, review }: ShareProps): LoadFile {
-  const { download } = useClient()
-  return async (index) => (await download(posts['posts.file'], { post: id, index, review })).blob()
-}
+import { PostBody } from './post-body.tsx'
+import { type ShareProps, useShareFiles } from './share-files.ts'
 
 /** A share that may be in no feed yet. Its conversation opens in the reader. */
 export function ShareCard(props: ShareProps) {

@@ -1,9 +1,8 @@
 import { lazy, type ReactNode, Suspense } from 'react'
-import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
 import { usePairedDevice } from '../../app/offline-context.tsx'
 import { usePreload } from '../../app/preload.ts'
-import { Empty } from '../../components/empty.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { Posts } from '../../components/social/posts.tsx'
@@ -12,7 +11,6 @@ import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { useContactsApply } from '../../queries/applies.ts'
 import { useIsChecking } from '../../queries/checking.ts'
-import { AddFriendButton } from '../network/add-friend.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
 import { MailQuestion } from '../network/mail-consent.tsx'
@@ -21,11 +19,17 @@ import { lazyThread } from './thread-part.ts'
 import { useNews } from './use-news.ts'
 
 const DeviceDrafts = lazy(() => import('../../components/social/device-drafts.tsx'))
+const EmptyFeed = lazyComponent(() => import('./empty-feed.tsx')).Part
 
 function NewsFirst({ empty }: { empty: ReactNode }) {
   const isChecking = useIsChecking()
   const news = useNews(isChecking)
-  return news ? <Posts filter={{}} news={news} empty={isChecking ? null : empty} /> : <Loading />
+  if (news) return <Posts filter={{}} news={news} empty={isChecking ? null : empty} />
+  return (
+    <div data-deferred>
+      <Loading />
+    </div>
+  )
 }
 
 export default function FeedScreen() {
@@ -34,21 +38,6 @@ export default function FeedScreen() {
   const hasContacts = useContactsApply()
   usePreload(lazyThread.begin, 300)
   const unfinished = useConnections().filter(({ state }) => state !== 'connected')
-  const empty = (
-    <Empty
-      title={text('social.feed.empty')}
-      actions={
-        <>
-          <AddFriendButton />
-          <Link href="/" className={css.action}>
-            {text('places.feed.share')}
-          </Link>
-        </>
-      }
-    >
-      {text('places.feed.empty')}
-    </Empty>
-  )
   return (
     <SocialPage
       title={text('social.nav.feed')}
@@ -73,7 +62,7 @@ export default function FeedScreen() {
           )}
         </div>
       ))}
-      <NewsFirst empty={unfinished.some(({ state }) => state !== 'failed') ? null : empty} />
+      <NewsFirst empty={unfinished.some(({ state }) => state !== 'failed') ? null : <EmptyFeed meanwhile={<Loading />} />} />
     </SocialPage>
   )
 }

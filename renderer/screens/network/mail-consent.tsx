@@ -1,12 +1,9 @@
 /** Says what a mail relay sees, before any is contacted. */
-import { useState } from 'react'
 import { type MailStatus, mail } from '../../../node-core/contract/api/mail.ts'
 import { network } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Disclosure } from '../../components/forms/disclosure.tsx'
-import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import css from '../../components/social/social.module.css'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
@@ -40,28 +37,6 @@ export function MailConsent({ candidates, mayRefuse }: Pick<MailStatus, 'candida
           </div>
         )}
       </Disclosure>
-    </>
-  )
-}
-
-/** A button that turns mailboxes on, after saying what a relay sees. */
-export function TurnOnMail() {
-  const text = useText()
-  const [isAsking, setAsking] = useState(false)
-  const candidates = useRead(mail['mail.status'], {}).data?.candidates ?? []
-  return (
-    <>
-      <Button onClick={() => setAsking(true)}>{text('overview.turn-on')}</Button>
-      {isAsking && (
-        <FormDialog
-          title={text('mail.title')}
-          submit={text('mail.turn-on')}
-          action={(call) => call(mail['mail.configure'], { enabled: true })}
-          close={() => setAsking(false)}
-        >
-          <MailConsent candidates={candidates} />
-        </FormDialog>
-      )}
     </>
   )
 }

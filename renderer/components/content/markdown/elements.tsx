@@ -1,24 +1,19 @@
 /** The interactive forms of footnotes and tables. */
-import { Popover, PopoverDisclosure, PopoverProvider } from '@ariakit/react'
 import { useLayoutEffect, useRef, useState } from 'react'
 import type { FootnoteProps, TableProps } from '../../../../node-core/view/kit.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { lazyComponent } from '../../../app/lazy-component.tsx'
 
-/** A footnote number with a popover. */
+const FootnotePopover = lazyComponent(() => import('./footnote-popover.tsx')).Part
+
+/** A footnote number. Few texts have one, so its popover is loaded on demand. */
 export function Footnote({ label, children }: FootnoteProps) {
-  const text = useText()
-  if (!children) return <sup>{label}</sup>
+  const number = <sup>{label}</sup>
+  if (!children) return number
   return (
-    <PopoverProvider>
-      <sup>
-        <PopoverDisclosure className="v-reference" aria-label={text('content.footnote', { label })}>
-          {label}
-        </PopoverDisclosure>
-      </sup>
-      <Popover className="v-popover" gutter={4} portal aria-label={text('content.footnote', { label })}>
-        {children}
-      </Popover>
-    </PopoverProvider>
+    <FootnotePopover label={label} meanwhile={number}>
+      {children}
+    </FootnotePopover>
   )
 }
 

@@ -6,8 +6,8 @@ import { useText } from '../../../app/language/language.tsx'
 import { useCapability } from '../../../app/session/session-context.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import social from '../../../components/social/social.module.css'
-import { TurnOnMail } from '../mail-consent.tsx'
 import { useRouteCheck } from '../route-check.tsx'
+import { TurnOnMail } from '../turn-on-mail.tsx'
 import css from './overview.module.css'
 
 export interface RowActions {
