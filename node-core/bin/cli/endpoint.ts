@@ -15,7 +15,7 @@ import { PROJECTS_PATH, TOOL_CALLS_PATH } from '../thin/mcp-calls.ts'
 import type { Streams } from './terminal.ts'
 
 const MAX_REQUEST_BYTES = 1 << 20
-/** The client prints a longer output itself, page by page, if it may repeat the command. */
+/** If a repeatable command's output is longer, the client runs the command itself and prints the output page by page. */
 const MAX_OUTPUT_CHARACTERS = 1 << 22
 
 const commandRequest = z.object({
@@ -79,7 +79,7 @@ export function commandEndpoint(run: Run): LocalEndpoint {
       if (asked.version !== version || (asked.args[0] !== 'recall' && asked.environment['TZ'] !== process.env['TZ']))
         throw new VivimError('conflict')
       const isOffline = response.hasHeader(OFFLINE_HEADER)
-      // A node without the network may have to yield to the command, which only the client can decide.
+      // This node runs without the network, which the command may need. Only the client can decide whether to use this node.
       if (forwardingOf(asked.args) === 'once' && isOffline) throw new VivimError('conflict')
       const reply = await runCollected(run, asked, signal, { dispatch, dataDirectory, isOffline })
       if (reply.code !== 0 && isClosing()) throw new VivimError('unavailable')

@@ -6,14 +6,14 @@ import { nodeEnvironment, type Place } from '../client/place.ts'
 import { type Connection, send } from './request.ts'
 
 export const COMMANDS_PATH = '/commands'
-/** Any node runs these, and the client may repeat them. */
+/** Commands that only read. Any running node may run them, and the client may repeat them. */
 const readingCommands = ['search', 'list', 'show', 'recall', 'status']
-/** These may write, so they must run only once. A name includes its subcommands. */
+/** Commands that may write, and so must run only once. A name includes its subcommands. */
 const callingCommands = [
   ...['feed', 'reply', 'like', 'reshare', 'notifications', 'tag', 'untag', 'note'],
   ...['share list', 'circle list', 'message chats', 'message list', 'message send'],
 ]
-/** With such an argument, one of them reads the client's input or files, or asks a question. */
+/** Arguments that make a command read the client's input or files, or ask a question. The client runs such a command itself. */
 const needsClient = /^(?:-$|--(?:file|share)(?:=|$))/
 
 /** How a node may run a command line that starts with the command's name. Undefined if only the client can. */

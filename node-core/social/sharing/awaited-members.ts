@@ -12,8 +12,8 @@ import { markDue, type Publish } from './publisher.ts'
 import { awaitingMembers, type StoredShare, shares } from './store.ts'
 
 /**
- * A member list does not say when someone joined. Whoever the node hears of this soon after a share counts as a member from before
- * it. After a longer wait, such as a night with the computer off, they may have joined later.
+ * A member list does not say when someone joined. A member whom the node learns of within this time after a share is assumed to
+ * have joined before the share. After a longer wait, such as a night with the computer off, they may have joined later.
  */
 const NEWCOMER_PERIOD = 2 * MINUTE
 
