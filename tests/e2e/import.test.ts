@@ -154,9 +154,13 @@ describe('an import', () => {
     await other.goto(`${here.node.origin}/import`)
     await other.getByText('session', { exact: true }).waitFor()
     state = 'done'
-    await here.machine.done(['import', writeExport(here.machine.folder, 'openwebui', { seed: 77, conversations: 1 }).path])
-    await other.getByText('“download” imported').waitFor()
-    expect(await other.getByText('“session” imported').count()).toBe(0)
+    // The toast may be gone by the time the command ends.
+    const announced = other.getByText('“download” imported').waitFor()
+    const [sessionToasts] = await Promise.all([
+      announced.then(() => other.getByText('“session” imported').count()),
+      here.machine.done(['import', writeExport(here.machine.folder, 'openwebui', { seed: 77, conversations: 1 }).path]),
+    ])
+    expect(sessionToasts).toBe(0)
   })
 
   it('continues while the user is on another screen, and shows an “imported” notification on finishing', async () => {
