@@ -2,6 +2,7 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
+import { ignoreErrors } from '../../node-core/contract/errors.ts'
 import { exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
@@ -118,5 +119,12 @@ it('reads a change of members that waits in the mailbox before it sends a post m
   await session(bo, relays, () => bo.call('circles.accept', { circle }))
   await session(ada, relays, () => ada.call('circles.remove', { circle, who: bo.did }))
   await bo.start()
-  await expect(post(bo, circle, 'Too late').finally(bo.stop)).rejects.toMatchObject({ code: 'not-found' })
+  // The node refuses the post if it has read the removal already. Otherwise the post waits for the mail.
+  const id = await post(bo, circle, 'Too late').catch(ignoreErrors('not-found'))
+  await exchanged(bo, relays)
+  if (id) await soon(() => bo.call('shares.get', { share: id })).toMatchObject({ noRecipients: 'withdrawn' })
+  await bo.stop()
+  await session(ada, relays, async () => {
+    expect(JSON.stringify(await ada.call('feed.list', {}))).not.toContain('Too late')
+  })
 })
