@@ -267,7 +267,19 @@ describe('navigation in the conversation reader', () => {
     }
   })
 
-  it('keeps the scroll position after a reload, but starts at the top when the conversation is opened again', async () => {
+  it.for(['stay', 'grow'])('keeps the scroll position after a reload when rows %s, but not on a new visit', async (rows) => {
+    // Rows grow when a typeface or a diagram arrives late. By then, the list has stopped correcting its own scrolling.
+    if (rows === 'grow')
+      await page.addInitScript(() => {
+        let frames = 0
+        function grow() {
+          if (!document.querySelector('article') || ++frames < 15) return requestAnimationFrame(grow)
+          const sheet = new CSSStyleSheet()
+          sheet.replaceSync('article { padding-bottom: 60px !important }')
+          document.adoptedStyleSheets = [sheet]
+        }
+        if (sessionStorage.getItem('left')) grow()
+      })
     await open('long')
     await withText('Question 0').waitFor()
     const list = page.getByRole('group', { name: 'Messages' })
@@ -311,7 +323,12 @@ describe('navigation in the conversation reader', () => {
     await page.reload()
     left = await page.evaluate(() => JSON.parse(sessionStorage.getItem('left') ?? ''))
     await page.evaluate(() => sessionStorage.removeItem('left'))
-    await eventually(isAtSavedPosition, true)
+    if (rows === 'grow') await page.waitForFunction(() => document.adoptedStyleSheets.length > 0)
+    // Scroll offsets are whole pixels, so a row at the very edge may now begin on its other side.
+    const shift = (box: Element, { row, top }) =>
+      Math.abs((document.getElementById(row)?.getBoundingClientRect().top ?? 9999) - box.getBoundingClientRect().top - top)
+    await eventually(async () => (await current()) !== undefined, true)
+    await expect.poll(() => list.evaluate(shift, left)).toBeLessThanOrEqual(2)
     const kept = await page.evaluate(() => JSON.stringify({ ...sessionStorage }))
     expect(kept).toContain(ids['long'])
     expect(kept).not.toMatch(/question|answer|about/i)

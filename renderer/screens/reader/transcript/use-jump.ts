@@ -5,6 +5,7 @@ import { useClient } from '../../../app/client-context.tsx'
 import { isTyping } from '../../../app/commands/shortcuts.ts'
 import { loadPages, pagesAround, type UnitSource } from '../../../queries/library/units.ts'
 import { rangesMatching } from '../highlight.ts'
+import { eachFrame } from './each-frame.ts'
 
 export interface JumpOptions {
   /** Moves focus to the unit. */
@@ -130,25 +131,17 @@ async function depthOf(box: HTMLElement | null, index: number, words: string): P
 
 /** A diagram grows when it is drawn, which pushes a jump's target away. This calls `repeat` then, unless the user has acted since. */
 function afterDiagrams(box: HTMLElement | null, repeat: () => unknown): void {
-  const inputs = ['wheel', 'pointerdown', 'keydown']
-  let [frames, wasDrawing, isStopped] = [0, false, false]
-  function stop(): void {
-    isStopped = true
-    for (const input of inputs) box?.ownerDocument.removeEventListener(input, stop, true)
-  }
-  function check(): void {
-    const isDrawing = Boolean(box?.querySelector('.v-drawing[aria-busy]'))
-    if (isStopped || !box?.isConnected) stop()
-    else if (isDrawing || (!wasDrawing && frames++ < maxFrames)) {
-      wasDrawing = isDrawing
-      requestAnimationFrame(check)
-    } else {
-      stop()
-      if (wasDrawing) repeat()
+  if (!box) return
+  let [frames, wasDrawing] = [0, false]
+  eachFrame(box, () => {
+    const isDrawing = Boolean(box.querySelector('.v-drawing[aria-busy]'))
+    if (wasDrawing && !isDrawing) {
+      repeat()
+      return false
     }
-  }
-  for (const input of inputs) box?.ownerDocument.addEventListener(input, stop, { capture: true, passive: true })
-  check()
+    wasDrawing = isDrawing
+    return isDrawing || frames++ < maxFrames
+  })
 }
 
 const isFocusLost = () => document.activeElement === document.body || document.activeElement === null

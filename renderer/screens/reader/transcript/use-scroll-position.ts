@@ -2,6 +2,7 @@ import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useSta
 import type { VirtualizerHandle } from 'virtua'
 import { useSearchParams } from 'wouter'
 import { pagesAround, type UnitSource } from '../../../queries/library/units.ts'
+import { eachFrame } from './each-frame.ts'
 import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
 import type { TopIndex } from './top-index.ts'
 
@@ -14,6 +15,8 @@ const storeAfterMs = 400
 const glanceUnits = 20
 /** Pixel offset used to determine the top unit. */
 const edge = 72
+/** A restored position is held until no height has changed for this many frames. */
+const calmFrames = 30
 
 /** Tells the node where the user reads. `index` is null above the first unit. */
 export type StorePlace = (place: { index: number | null; above: number }) => void
@@ -62,9 +65,7 @@ export function useScrollPosition(options: {
   useLayoutEffect(() => {
     if (!ready || restored.current) return
     restored.current = true
-    if (position && position.index >= 0)
-      virtual.current?.scrollToIndex(position.index, { align: 'start', offset: position.above })
-    else if (position) scroller.current?.scrollTo({ top: position.above })
+    if (position && virtual.current && scroller.current) restore(virtual.current, scroller.current, position)
   }, [ready, position, virtual, scroller])
 
   // Real heights differ from estimates, so the viewport may need another page.
@@ -121,6 +122,24 @@ export function useScrollPosition(options: {
   }, [ready, total, path, virtual, scroller, store])
 
   return { pages, setPages, onScroll, look }
+}
+
+/** Scrolls to the position, and again when the header or a row changes its height. The list itself does that for only 150 ms. */
+function restore(list: VirtualizerHandle, box: HTMLElement, { index, above }: Position): void {
+  if (index < 0) return void box.scrollTo({ top: above })
+  list.scrollToIndex(index, { align: 'start', offset: above })
+  let [height, calm] = [box.scrollHeight, 0]
+  eachFrame(box, () => {
+    // The list scrolls only once it has measured its viewport.
+    if (list.viewportSize === 0) return calm++ < calmFrames
+    const top = marginOf(box) + list.getItemOffset(index) + above
+    // If no height has changed, something else has scrolled away.
+    if (box.scrollHeight === height) return Math.abs(box.scrollTop - top) <= 2 && calm++ < calmFrames
+    box.scrollTop = top
+    height = box.scrollHeight
+    calm = 0
+    return true
+  })
 }
 
 /** The header's height. */
