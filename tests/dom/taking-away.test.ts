@@ -187,3 +187,17 @@ it('removes a blocked person from the circles that are ticked in the dialog', as
   expect([await membersOf(ticked.circle), await membersOf(other.circle)]).toEqual([['owner'], ['owner', 'member']])
   await shows('You have blocked bo')
 })
+
+it('says so when a circle has more posts than are counted', async () => {
+  const { id: circle } = await ada.call('circles.create', { name: 'Archive' })
+  const post = (n: number) => ada.call('shares.create', { comment: `Note ${n}`, items: [], policy: { circles: [circle] } })
+  for (let n = 0; n < 200; n++) await post(n)
+  expect(await ada.call('feed.count-posts', { circle })).toMatchObject({ written: 200, hasOlder: false })
+  await post(200)
+  await openApp(ada, `/circles/${circle}`)
+  await loaded()
+  await user.click(within(screen.getByRole('main')).getByText('Settings'))
+  await press('Delete circle')
+  await shows(/with 200 posts/)
+  await shows('Only the newest 200 posts were counted. Older posts are affected too.')
+})

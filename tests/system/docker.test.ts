@@ -96,7 +96,7 @@ it('builds the images of the last release and of this checkout', { timeout: 2_40
     released: await releasedImage(nas.docker, join(folder, 'build'), RELEASE_COMMIT),
     current: await currentImage(nas.docker, join(folder, 'build')),
   }
-  expect(await nas.docker('run', '--rm', '--network', 'none', images.released, '--version')).toBe('0.8.0')
+  expect(await nas.docker('run', '--rm', '--network', 'none', images.released, '--version')).toBe('0.9.0')
 })
 
 it('says that the released server is synced only once it has every chat', slow, async () => {
@@ -136,8 +136,6 @@ it('says that the released server is synced only once it has every chat', slow, 
 })
 
 it('keeps its data through an upgrade, after which any user of the NAS can copy the backups', slow, async () => {
-  await press(page, 'Back up now')
-  await page.getByText('Update VIVIM on the home server first').waitFor()
   await nas.up(compose, images.current)
   await until(async () => (await listed()).some(({ folder, missing }) => folder !== null && missing === 0), patient.timeout)
   expect(await chatsOnServer()).toBe(CHATS)

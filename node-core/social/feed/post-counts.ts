@@ -1,5 +1,5 @@
 /** Counts what a block, a removal or leaving a circle would take away, for the dialogs that ask first. */
-import type { feed } from '../../contract/api/social/feed.ts'
+import { type feed, MAX_COUNTED_POSTS } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
@@ -8,8 +8,6 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import type { FeedDeps } from './deps.ts'
 import { isClosed, isExpired } from './rules.ts'
 import { lists } from './timeline.ts'
-
-const POSTS_PER_STEP = 200
 
 export function countPosts({
   context,
@@ -29,13 +27,18 @@ export function countPosts({
   return async ({ person, circle }, { account, scope }) => {
     if (circle && !(await circles.roster(account, circle))) throw new VivimError('not-found', 'You are in no such circle.')
     const who = person ?? account
+    const list = circle ? lists.circle(circle) : lists.person(account)
     const closed = await closedPosts(scope)
     const counts = { readable: 0, written: 0, replies: 0 }
     let cursor: string | undefined
+    let seen = 0
     do {
-      const rows = await timeline.scan(account, circle ? lists.circle(circle) : lists.person(account), cursor, POSTS_PER_STEP)
+      const rows = await timeline.scan(account, list, cursor, MAX_COUNTED_POSTS + 1)
       for (const post of rows.flatMap(({ entry }) => entry?.post ?? [])) {
-        if (post.audience === 'public' || isClosed(post, closed) || isExpired(post, context.clock.now())) continue
+        // A post that is closed to the caller must not affect the answer, so it does not use up the limit.
+        if (isClosed(post, closed) || isExpired(post, context.clock.now())) continue
+        if (++seen > MAX_COUNTED_POSTS) return { ...counts, hasOlder: true }
+        if (post.audience === 'public') continue
         if (post.author === who) {
           counts.written++
           counts.replies += await responses.count(account, post.id, 'reply')
@@ -43,6 +46,6 @@ export function countPosts({
       }
       cursor = rows.at(-1)?.next ?? undefined
     } while (cursor)
-    return counts
+    return { ...counts, hasOlder: false }
   }
 }

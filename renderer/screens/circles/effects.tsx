@@ -1,7 +1,7 @@
 /** The questions before a change takes posts away. Each says what will happen, with names and counts. */
 import type { ReactNode } from 'react'
 import { type CircleDetail, circles } from '../../../node-core/contract/api/social/circles.ts'
-import { feed } from '../../../node-core/contract/api/social/feed.ts'
+import { feed, MAX_COUNTED_POSTS } from '../../../node-core/contract/api/social/feed.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -13,8 +13,15 @@ import { useRead } from '../../queries/api.ts'
 type Counts = Output<(typeof feed)['feed.count-posts']>
 
 function Counted({ circle, person, children }: { circle: string; person?: string; children(counts: Counts): ReactNode }) {
+  const text = useText()
   const { data, error } = useRead(feed['feed.count-posts'], { circle, person }, { fresh: true })
-  return data ? children(data) : <Pending error={error} />
+  if (!data) return <Pending error={error} />
+  return (
+    <>
+      {children(data)}
+      {data.hasOlder && <p>{text('social.effects.older', { count: MAX_COUNTED_POSTS })}</p>}
+    </>
+  )
 }
 
 interface MemberProps {

@@ -1,5 +1,5 @@
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
-import { feed } from '../../../node-core/contract/api/social/feed.ts'
+import { feed, MAX_COUNTED_POSTS } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { takesPrivate } from '../../../node-core/contract/social/actor-kind.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
@@ -46,6 +46,7 @@ export function BlockDialog({ person: { id: who, name }, close, also, done }: Pr
       {takesPrivate(who) && (
         <p>
           {counts.data?.readable ? `${text('social.effects.block.posts', { name, count: counts.data.readable })} ` : null}
+          {counts.data?.hasOlder ? `${text('social.effects.older', { count: MAX_COUNTED_POSTS })} ` : null}
           {text('social.effects.block.later')}
         </p>
       )}

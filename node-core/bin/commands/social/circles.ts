@@ -54,8 +54,10 @@ function withEffects(
       const circle = await findCircle(node, name, signal)
       const { state, members } = await node.call('circles.get', { circle }, signal)
       const member = members.find(({ person }) => [person.id, person.handle].includes(who?.replace(/^@/, '') ?? ''))
-      if (state === 'active' && (member || !who))
-        effects = [describe(await node.call('feed.count-posts', { circle, person: member?.person.id }, signal))]
+      if (state === 'active' && (member || !who)) {
+        const counts = await node.call('feed.count-posts', { circle, person: member?.person.id }, signal)
+        effects = [describe(counts), ...(counts.hasOlder ? ['Older posts were not counted, and are affected too.'] : [])]
+      }
       return await change(node, circle, signal)
     },
     (result) => [...effects, ...('members' in result ? detailLines(result) : ['Done.'])],

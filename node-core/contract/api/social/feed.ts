@@ -11,6 +11,8 @@ import { deliveryState } from './delivery.ts'
 export const MAX_REPLY_LENGTH = 5000
 
 export const MAX_PINS = 10
+/** `feed.count-posts` must check each post's readers, so it stops here. */
+export const MAX_COUNTED_POSTS = 200
 
 export const feedItem = post
   .omit({ key: true })
@@ -299,6 +301,7 @@ export const feed = defineMethods({
       readable: count.describe('Other people’s posts that the person can read.'),
       written: count.describe('The person’s own posts.'),
       replies: count.describe('The replies under those.'),
+      hasOlder: z.boolean().describe(`Only the newest ${MAX_COUNTED_POSTS} posts were counted, and there are more.`),
     }),
     errors: ['not-found'],
   },
