@@ -109,15 +109,17 @@ export async function overruledVersions(source: RecordSource): Promise<Overruled
   return found
 }
 
-const selectConcurrent = 'SELECT name FROM record WHERE account = ? AND collection = ? GROUP BY name HAVING count(*) > 1'
+/** With `GROUP BY name`, SQLite may choose the index by name, and read the records of every collection. */
+const selectConcurrent = `SELECT r.name FROM record r WHERE r.account = ? AND r.collection = ? AND EXISTS (SELECT 1 FROM record o
+  WHERE o.account = r.account AND o.name = r.name AND o.collection = r.collection AND o.version > r.version)`
 
 export async function concurrentKeys<T>(source: RecordSource, collection: Collection<T>): Promise<string[]> {
-  const keys: string[] = []
+  const keys = new Set<string>()
   for (const { name } of await source.reader.all<{ name: Uint8Array }>(selectConcurrent, [source.account, collection.name])) {
     const { entry } = await loadRecord(source, collection, name)
-    if (entry) keys.push(entry.key)
+    if (entry) keys.add(entry.key)
   }
-  return keys
+  return [...keys]
 }
 
 /** Decrypts a whole page. */

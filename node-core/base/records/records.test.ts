@@ -140,6 +140,16 @@ it('reuses a cached query result until the queried collection or the whole cache
   expect(results).toEqual([1, 1, 2, 2, 3])
 })
 
+it('drops only the cached results that name no collection after a change to the library', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  let loads = 0
+  const read = () => Promise.all([[limits], []].map((collections) => records.cached(collections, 'loads', async () => ++loads)))
+  expect(await read()).toEqual([1, 2])
+  records.invalidate(undefined, true)
+  expect(await read()).toEqual([1, 3])
+})
+
 it('uses a database index to read and count records, even when the store has no query statistics', async () => {
   await using store = await testStore()
   const steps: string[] = []

@@ -176,7 +176,7 @@ export function createRecords(deps: RecordsDeps): Records {
     cached: memo.cached,
     derived,
     invalidate(changed, libraryOnly) {
-      memo.invalidate(changed)
+      memo.invalidate(changed, libraryOnly)
       if (!libraryOnly) outdate(changed)
     },
     isEmpty: (collection) =>

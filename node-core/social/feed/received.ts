@@ -6,6 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
+import { keptPackages } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { countPosts } from './post-counts.ts'
 import type { Posts } from './posts.ts'
@@ -44,9 +45,10 @@ export function receivedHandlers(
     'feed.count-posts': countPosts(deps),
     async 'feed.storage'(_, { account, signal }) {
       const byCircle = new Map<string | undefined, ReceivedPosts>()
+      const kept = new Set(await records(account).derived(keptPackages, 'blobs', ({ value }) => value))
       for (const post of await records(account).derived(loggedPosts, 'sizes', ({ value }) => sizeOf(account, value.post))) {
         signal.throwIfAborted()
-        if (post.blob) post.packageBytes ??= await blobs.size(account, post.blob)
+        if (post.blob && kept.has(post.blob)) post.packageBytes ??= await blobs.size(account, post.blob)
         const sum = byCircle.get(post.circle?.id) ?? { circle: post.circle, posts: 0, bytes: 0 }
         sum.posts++
         sum.bytes += post.bytes + (post.packageBytes ?? 0)

@@ -4,14 +4,21 @@ import { spansOf } from '../matching/conversations.ts'
 import { bytesOf } from '../matching/resolve.ts'
 import { type Hit, hitAt } from '../matching/score.ts'
 import { isDeleted } from '../segments/deletions.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
 import type { SegmentSet } from '../segments/segment-set.ts'
 
 /** A small library says little about which words are rare, so it counts as having this many more documents without them. */
 const UNSEEN_DOCUMENTS = 200
+/** In a larger library, rarity is estimated from evenly spaced segments with about this many documents. */
+const SAMPLED_DOCUMENTS = 16_384
 
-export async function raritiesIn(set: SegmentSet, words: readonly string[]): Promise<number[]> {
-  const segments = await set.current()
-  const total = segments.reduce((sum, { header }) => sum + header.documents, UNSEEN_DOCUMENTS)
+const documentsOf = (segments: readonly OpenSegment[]): number => segments.reduce((sum, { header }) => sum + header.documents, 0)
+
+export async function raritiesIn(set: Pick<SegmentSet, 'current'>, words: readonly string[]): Promise<number[]> {
+  const all = await set.current()
+  const step = Math.ceil(documentsOf(all) / SAMPLED_DOCUMENTS) || 1
+  const segments = all.filter((_, at) => at % step === 0)
+  const total = documentsOf(segments) + UNSEEN_DOCUMENTS
   const rarities: number[] = []
   for (const term of words.map(bytesOf)) {
     let documents = 0
