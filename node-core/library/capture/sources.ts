@@ -16,11 +16,12 @@ const REPORT_MS = 14 * DAY
 /** After this long without a call, the extension counts as removed. */
 const EXTENSION_MS = 60 * DAY
 
-/** Outcomes 0 and 1 are `imported` and `updated`. */
+/** An import brought a conversation if no other import has it, or if its outcome is 0 or 1: `imported` or `updated`. */
 const selectLatest = (open: string): string => `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p
   JOIN conversation c ON c.account = p.account AND c.id = p.conversation
-  JOIN import_item i ON i.account = p.account AND i.import = p.import AND i.conversation = p.conversation
-  WHERE p.account = ? AND c.state = ? AND i.outcome < 2 AND ${open}
+  WHERE p.account = ? AND c.state = ? AND ${open}
+    AND (c.contributions = 1 OR EXISTS (SELECT 1 FROM import_item i
+      WHERE i.account = p.account AND i.import = p.import AND i.conversation = p.conversation AND i.outcome < 2))
     AND p.import NOT IN (SELECT u.import FROM undone_import u WHERE u.account = ?)
   GROUP BY c.source ORDER BY latest DESC`
 
