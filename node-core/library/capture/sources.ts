@@ -21,7 +21,7 @@ const selectLatest = (open: string): string => `SELECT c.source, max(p.milliseco
   JOIN conversation c ON c.account = p.account AND c.id = p.conversation
   WHERE p.account = ? AND c.state = ? AND ${open}
     AND (c.contributions = 1 OR EXISTS (SELECT 1 FROM import_item i
-      WHERE i.account = p.account AND i.import = p.import AND i.conversation = p.conversation AND i.outcome < 2))
+      WHERE i.account = ? AND i.import = p.import AND i.conversation = p.conversation AND i.outcome < 2))
     AND p.import NOT IN (SELECT u.import FROM undone_import u WHERE u.account = ?)
   GROUP BY c.source ORDER BY latest DESC`
 
@@ -73,6 +73,7 @@ export function createSources(context: ContextWith<'clock' | 'config' | 'problem
         id,
         states.shown,
         ...open.parameters,
+        id,
         id,
       ])
       return {
