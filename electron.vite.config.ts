@@ -105,7 +105,7 @@ export default defineConfig({
   main: {
     plugins: [trayPictures],
     build: {
-      target: 'node24',
+      target: 'node26',
       sourcemap: true,
       // One file starts faster than many, and what is packed beside it is machine code alone.
       externalizeDeps: false,
@@ -118,7 +118,7 @@ export default defineConfig({
   },
   preload: {
     build: {
-      target: 'node24',
+      target: 'node26',
       // A sandboxed preload cannot be an ES module, nor load one.
       externalizeDeps: false,
       rolldownOptions: {

@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm install --global @anthropic-ai/claude-code @openai/codex @google/gemini-cli opencode-ai
       - run: npm run build
       # Each program runs in a network namespace, which needs root.

@@ -24,7 +24,7 @@ jobs:
           fetch-depth: 0 # The tests build earlier releases from history.
       - uses: actions/setup-node@v5
         with:
-          node-version: 20 # The oldest that starts the scripts. Tests run on the pinned Node.
+          node-version: 26
       # Some test servers come from conda-forge.
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2
@@ -51,7 +51,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: bash resources/package/try-readme.sh
         shell: bash
 

@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: |
           echo 'postfix postfix/main_mailer_type select No configuration' | sudo debconf-set-selections
           sudo apt-get update -q

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'Linux'
         run: |
           sh resources/scripts/ci-debian.sh
@@ -53,7 +53,7 @@ jobs:
       - run: git clone --quiet . ../fresh
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'Linux'
         run: |
           sudo apt-get update -q
@@ -85,7 +85,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'Linux'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends rpm xvfb xauth libgtk-3-0t64 libgbm1 libasound2t64
       - run: npm run dist

@@ -38,7 +38,7 @@ jobs:
           ref: ${{ github.event.release.tag_name }}
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
           package-manager-cache: false
       - run: npm install --global 'npm@^11.15.0' # For `npm stage`.

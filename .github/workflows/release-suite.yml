@@ -22,7 +22,7 @@ jobs:
           fetch-depth: 0 # The tests build earlier releases from history.
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -49,5 +49,5 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm test -- tests/cluster

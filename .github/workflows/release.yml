@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - name: check that the tag names the package's version, and that the changelog has it
         if: github.ref_type == 'tag'
         run: bash resources/package/release-step.sh check-tag
@@ -56,7 +56,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - if: runner.os == 'Linux'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends rpm
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
@@ -106,7 +106,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/download-artifact@v8
         with:
           pattern: "{headless,installers-${{ runner.os }}}"

@@ -45,7 +45,7 @@ jobs:
           ref: ${{ steps.latest.outputs.tag }}
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
       - run: npm run site
       - uses: actions/upload-pages-artifact@v4

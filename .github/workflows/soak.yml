@@ -16,7 +16,7 @@ jobs:
           fetch-depth: 0 # The tests build earlier releases from history.
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -36,7 +36,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run build
       - run: node_modules/.bin/node tests/network/simulator/run.ts $((GITHUB_RUN_NUMBER * 2000)) ${{ matrix.schedules }}
 
@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends iproute2 libnss3-tools
       - run: sudo sh resources/scripts/wine-debian.sh
       # Namespaces need root.

@@ -47,7 +47,7 @@ function exchange(socket: Socket, call: BusCall, end: (value?: number | boolean)
     const user = Buffer.from(String(process.getuid?.() ?? 0)).toString('hex')
     socket.write(`\0AUTH EXTERNAL ${user}\r\n`)
   })
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     read = Buffer.concat([read, bytes])
     if (read.length > 1 << 20) return end()
     if (!greeted) {
@@ -141,7 +141,7 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
   if (bytes.length < size) return undefined
   let replyTo: number | undefined
   let signature = ''
-  for (let at = 16; at < 16 + fields; ) {
+  for (let at = 16; at < 16 + fields;) {
     at += pad(at, 8)
     const code = bytes[at]
     const type = String.fromCharCode(bytes[at + 2] ?? 0)

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { requires } from '../../tests/kit/requires.ts'
@@ -136,9 +136,9 @@ function argumentsOf(entry: string): string[] {
 }
 
 describe('the Linux autostart .desktop file', () => {
-  it('quotes a command that contains special characters so that the program and its arguments parse back unchanged', () => {
+  it('quotes a command that contains special characters so that the program and its arguments parse back unchanged', async () => {
     const sign = fc.constantFrom('\\', '"', '`', '$', '%', ' ', '\n', '\r', '\t', 'n', 's', 'é', '=', ';', '#', '💾')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: sign, maxLength: 12 }), { minLength: 1, maxLength: 4 }), (command) => {
         expect(argumentsOf(desktopEntry(command))).toEqual(command)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseDeepLink, pathOf } from './link.ts'
 
@@ -73,7 +73,7 @@ describe('vivim:// deep links', () => {
     expect(parseDeepLink(text)).toBeUndefined()
   })
 
-  it('are either rejected or mapped to a conversation, search or settings screen, for randomly generated link text', () => {
+  it('are either rejected or mapped to a conversation, search or settings screen, for randomly generated link text', async () => {
     const piece = fc.constantFrom(
       'vivim://',
       'open',
@@ -96,7 +96,7 @@ describe('vivim:// deep links', () => {
       fc.string(),
       fc.array(fc.oneof(piece, fc.string({ maxLength: 5 }))).map((parts) => parts.join('')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, (written) => {
         const found = parseDeepLink(written)
         if (found) expect(pathOf(found)).toMatch(/^\/(c\/[a-z2-7]{26}(\?unit=[a-z2-7.-]+[0-9]+)?|search|settings(\/[a-z]+)?)$/)

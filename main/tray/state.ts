@@ -21,16 +21,7 @@ export interface TrayFacts {
 
 /** The status line. Each value has a message `tray.line.<line>`. */
 export type TrayLine =
-  | 'starting'
-  | 'failed'
-  | 'given-up'
-  | 'locked'
-  | 'paused'
-  | 'trouble'
-  | 'unreached'
-  | 'importing'
-  | 'syncing'
-  | Headline
+  'starting' | 'failed' | 'given-up' | 'locked' | 'paused' | 'trouble' | 'unreached' | 'importing' | 'syncing' | Headline
 
 export interface TrayState {
   readonly picture: TrayIcon

@@ -13,7 +13,7 @@ const POLL_MS = 100
 export async function finishSending(hooks: readonly FeatureHooks[], scheduler: Pick<Scheduler, 'idle'>): Promise<number> {
   const deadline = AbortSignal.timeout(LIMIT_MS)
   for (const feature of hooks) feature.prepareStop?.()
-  for (let wasSending = false; ; ) {
+  for (let wasSending = false; ;) {
     await Promise.race([scheduler.idle(), setTimeout(TASKS_MS, undefined, { ref: false })])
     let [left, isSending] = [0, false]
     // In order, because a message moves from the outbox to a transport, which is a later feature.

@@ -1,6 +1,6 @@
 import { chmod, lstat, mkdir, readdir, readFile, stat, symlink, utimes, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../tests/kit/cleanup.ts'
 import { agentFolders } from '../config/agent-folders.ts'
@@ -62,8 +62,8 @@ describe('the conversation history passed to a coding agent', () => {
     expect(prompt.split('</earlier_user>')).toHaveLength(2)
   })
 
-  it('is cut to a 2,000-character limit when too long, but includes the first and last message and an omission notice', () => {
-    fc.assert(
+  it('is cut to a 2,000-character limit when too long, but includes the first and last message and an omission notice', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 12 }), (lengths) => {
         const messages = lengths.map((length, n) => say(n % 2 ? 'assistant' : 'user', `${n}:`.padEnd(length, 'x')))
         const {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { composeFile, isFolderOwner, isServerFolder, parseServerAddress } from './home-server.ts'
 
@@ -25,9 +25,9 @@ it.each([
   'a@nas.local',
 ])('refuses the server address “%s”', (typed) => expect(parseServerAddress(typed)).toBeUndefined())
 
-it('returns only addresses that need no quoting in YAML or a shell', () => {
+it('returns only addresses that need no quoting in YAML or a shell', async () => {
   const noise = fc.string({ maxLength: 2 })
-  fc.assert(
+  await fc.assert(
     fc.property(noise, fc.constantFrom('nas.local', '10.1.2.3', 'nas.local:8747'), noise, (...parts) => {
       const address = parseServerAddress(parts.join(''))
       if (address) expect([address, parseServerAddress(address)]).toEqual([expect.stringMatching(/^[a-z\d.-]+:\d+$/), address])

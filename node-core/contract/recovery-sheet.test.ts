@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { newPhrase } from '../crypto/phrase.ts'
 import { isBesideBackups, phraseOnSheet, recoverySheet } from './recovery-sheet.ts'
 
-it('reads the phrase back from a sheet in any language, with any folder and line ending', () => {
+it('reads the phrase back from a sheet in any language, with any folder and line ending', async () => {
   const entropy = fc.uint8Array({ minLength: 32, maxLength: 32 })
   const folder = fc.oneof(fc.string({ unit: 'binary' }), fc.constant('\n 1. a 2. b 3. c 4. d\n'))
   const language = fc.constantFrom('en', 'de-AT', 'es', 'ja', 'ar', 'fi')
-  fc.assert(
+  await fc.assert(
     fc.property(entropy, folder, language, fc.constantFrom('\n', '\r\n'), (bytes, name, code, ending) => {
       const phrase = newPhrase(() => bytes)
       expect(phraseOnSheet(recoverySheet(phrase, `/${name}`, code).replaceAll('\n', ending))).toBe(phrase)

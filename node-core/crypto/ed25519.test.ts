@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { base58 } from '@scure/base'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf, publicBytesOf, publicKeyOf, sign, verify } from './ed25519.ts'
@@ -11,8 +11,8 @@ const didWith = (bytes: Uint8Array): Did => `did:key:z${base58.encode(bytes)}` a
 const message = new TextEncoder().encode('message')
 
 describe('Ed25519', () => {
-  it('produces the same public key and signature as an independent implementation for random seeds and messages', () => {
-    fc.assert(
+  it('produces the same public key and signature as an independent implementation for random seeds and messages', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array({ maxLength: 200 }), (seed, data) => {
         const key = privateKeyOf(seed)
         expect(publicBytesOf(key)).toEqual(ed25519.getPublicKey(seed))

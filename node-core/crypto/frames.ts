@@ -50,7 +50,7 @@ export async function* sealFrames(
   let filled = 0
   let number = 0
   for await (const piece of source) {
-    for (let taken = 0; taken < piece.length; ) {
+    for (let taken = 0; taken < piece.length;) {
       // Hold a full frame until more data shows that it is not the last.
       if (filled === FRAME) {
         yield sealFrame(key, header, number++, frame)

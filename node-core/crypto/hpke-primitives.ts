@@ -1,5 +1,5 @@
 /** The HPKE library's KDF and AEAD on the calling thread. Its own ones make seven trips to the thread pool for each message. */
-import { createHmac, createSecretKey, hkdfSync } from 'node:crypto'
+import { createHmac, hkdfSync } from 'node:crypto'
 import { type AeadEncryptionContext, Aes256Gcm, HkdfSha256 } from '@hpke/core'
 import { decryptGcm, encryptGcm } from './gcm.ts'
 
@@ -12,14 +12,10 @@ export const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(
 
 export class InlineHkdfSha256 extends HkdfSha256 {
   override async extract(salt: Bytes, secret: Bytes): Promise<ArrayBuffer> {
-    return toArrayBuffer(
-      createHmac('sha256', createSecretKey(view(salt)))
-        .update(view(secret))
-        .digest(),
-    )
+    return toArrayBuffer(createHmac('sha256', view(salt)).update(view(secret)).digest())
   }
   override async extractAndExpand(salt: Bytes, secret: Bytes, info: Bytes, length: number): Promise<ArrayBuffer> {
-    return hkdfSync('sha256', createSecretKey(view(secret)), view(salt), view(info), length)
+    return hkdfSync('sha256', view(secret), view(salt), view(info), length)
   }
 }
 

@@ -1,6 +1,6 @@
 import { createHmac, createSecretKey, randomBytes } from 'node:crypto'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AesSealer, keyedHash, type SealerKeys } from './seal.ts'
 import { unwrapKey, wrapKey } from './wrap.ts'
@@ -18,9 +18,9 @@ const rotated: SealerKeys = {
 const broken = expect.objectContaining({ code: 'seal-broken' })
 
 describe('AES encryption of stored values (AesSealer)', () => {
-  it('decrypts a ciphertext only when given the same associated data as during encryption', () => {
+  it('decrypts a ciphertext only when given the same associated data as during encryption', async () => {
     const sealer = AesSealer.from(keys, randomBytes)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.string(), fc.uint8Array({ maxLength: 3000 }), (place, other, plain) => {
         const sealed = sealer.seal(place, plain)
         expect(sealed).toHaveLength(plain.length + 32)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isVivimError } from '../contract/errors.ts'
 import { boundaryOf, parseMultipart } from './multipart.ts'
@@ -33,7 +33,7 @@ describe('multipart file uploads', () => {
       fc.constantFrom('\r\n', '\r\n--', '--', '\r\n-----', '').map((text) => Buffer.from(text)),
     )
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(name, content), { minLength: 1, maxLength: 5 }),
         fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1, maxLength: 4 }),
         async (files, pieces) => {

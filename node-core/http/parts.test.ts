@@ -1,6 +1,6 @@
 import { mkdir, stat, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { testFolder } from '../../tests/kit/cleanup.ts'
@@ -43,8 +43,8 @@ describe('HTTP byte ranges', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
     expect(rangeOf(10, 'e', 'bytes=1-2', '"f"')).toBeUndefined()
   })
-  it('never extend outside the file, for any file size and any start and end in the Range header', () => {
-    fc.assert(
+  it('never extend outside the file, for any file size and any start and end in the Range header', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(100),
         fc.option(fc.nat(120), { nil: undefined }),
@@ -191,7 +191,7 @@ describe('request inputs', () => {
     expect(codeOfSync(() => read(parts({ id: 'a' }, {}, [1])))).toBe('bad-request')
     expect(codeOfSync(() => read(parts({ id: 'a' }, { n: '1' }, {})))).toBe('bad-request')
   })
-  it('that the client encodes in a GET or POST request are parsed back to the same values', () => {
+  it('that the client encodes in a GET or POST request are parsed back to the same values', async () => {
     const value = fc.record(
       {
         id: fc.string({ minLength: 1 }),
@@ -202,7 +202,7 @@ describe('request inputs', () => {
       },
       { requiredKeys: ['id', 'on'] },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom('GET', 'POST'), value, (verb, sent) => {
         const made = method(`${verb as 'GET'} /api/v1/things/{id}`)
         const request = toRequest(made, sent)
@@ -225,7 +225,7 @@ describe('server-sent event streams', () => {
     const text = ': \n\nid: 7\nevent: changed\ndata: {"a":\ndata: "ä"}\n\ndata: x\n\nevent: none\n\n'
     const bytes = new TextEncoder().encode(text)
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(bytes.length)), async (cuts) => {
+      fc.property(fc.array(fc.nat(bytes.length)), async (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), bytes.length]
         async function* pieces() {
           for (const [index, start] of at.entries()) yield bytes.subarray(start, at[index + 1])
@@ -241,13 +241,13 @@ describe('server-sent event streams', () => {
 })
 
 describe('download file names', () => {
-  it('are escaped in Content-Disposition, so that non-ASCII names survive and no header can be injected', () => {
+  it('are escaped in Content-Disposition, so that non-ASCII names survive and no header can be injected', async () => {
     expect(attachment('report.pdf')).toBe('attachment; filename="report.pdf"')
     expect(attachment('a"b\r\nset-cookie: x')).toBe(
       'attachment; filename="a_b__set-cookie: x"; filename*=UTF-8\'\'a%22b__set-cookie%3A%20x',
     )
     expect(attachment('../ä.png')).toBe('attachment; filename="..__.png"; filename*=UTF-8\'\'.._%C3%A4.png')
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.integer({ min: 0, max: 0x10ffff }).map((code) => String.fromCodePoint(code)) }),
         (name) => {

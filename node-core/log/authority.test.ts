@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { codeOfSync } from '../../tests/kit/error-code.ts'
 import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/sync/devices.ts'
@@ -235,14 +235,14 @@ describe('replacing an account’s root key', () => {
   })
 })
 
-it('treats the same events as valid whatever the order in which grants, revocations and key replacements arrive', () => {
+it('treats the same events as valid whatever the order in which grants, revocations and key replacements arrive', async () => {
   const step = fc.record({
     what: fc.constantFrom('grant', 'write', 'revoke', 'succeed'),
     by: fc.nat(9),
     on: fc.nat(9),
     cut: fc.nat(5),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 5, maxLength: 40 }),
       fc.array(fc.nat(), { minLength: 60, maxLength: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
@@ -59,7 +59,7 @@ describe('the database row id of an event payload part', () => {
       fc.tuple(upTo(MAX_ACCOUNT, 2 ** 13), upTo(2 ** 22 - 1), upTo(999, 0)),
     )
     await fc.assert(
-      fc.asyncProperty(place, async ([account, position, part]) => {
+      fc.property(place, async ([account, position, part]) => {
         const id = chunkKeyOf(account, position, part)
         const row = await storage.transaction(async (tx) => {
           await tx.run("INSERT INTO chunk (id, digest, size) VALUES (?, x'00', 0)", [id])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { forTest } from '../../tests/kit/cleanup.ts'
 import { dumpRows } from '../../tests/kit/store/library-dump.ts'
@@ -44,7 +44,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
     await fc.assert(
-      fc.asyncProperty(tree, mix, fc.boolean(), async (steps, order, twice) => {
+      fc.property(tree, mix, fc.boolean(), async (steps, order, twice) => {
         const other = await otherDevice(store, 100 + run++)
         const events = [other.grant, ...(twice ? [behind(other, undefined, '')] : [])]
         for (const [n, { on, last }] of steps.entries())

@@ -81,7 +81,7 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
   // The grant must be the chain's first event, regardless of log position.
   const first = await tx.get<LateEvent>(selectFirst, [account, latest, ownIn(chains, signer.did)])
   if (first) await again(first)
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const events = await tx.all<LateEvent>(selectLate, [account, from, top, latest])
     const last = events.at(-1)
     if (!last) break

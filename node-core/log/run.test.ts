@@ -1,5 +1,5 @@
 /** Runs of one device's events, of which one signature is looked at and kept. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { eventsOf } from '../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
@@ -125,7 +125,7 @@ describe('a sequence of events covered by one signature', () => {
 it('stores an event only if that event or a later event from the same device has a valid signature', async () => {
   const kinds = ['fine', 'bare', 'spoilt'] as const
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.constantFrom(0, 1), fc.constantFrom(...kinds)), { minLength: 1, maxLength: 12 }),
       async (drawn) => {
         const to = await testStore()

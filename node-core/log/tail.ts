@@ -57,7 +57,7 @@ export async function* tailLog(
   position: number,
   signal: AbortSignal,
 ): AsyncGenerator<StoredEvent> {
-  for (let from = position; !signal.aborted; ) {
+  for (let from = position; !signal.aborted;) {
     // Subscribe before reading, so that a commit in between is not missed.
     const more = new AbortController()
     const woken = wakeups.next(account, AbortSignal.any([signal, more.signal]))

@@ -78,7 +78,7 @@ export async function verifyLog(
   const chains = emptyChains(account.did)
   const payloads: Payloads = { missing: new Map(), named: new Set() }
   const unproved: Unproved = new Map()
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     signal.throwIfAborted()
     const rows = await reader.all<EventRow>(selectEvents, [account.id, from, PAGE])
     for (const row of rows) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { differences } from './diff.ts'
 
@@ -10,9 +10,9 @@ const changed = (text: string, edits: ReturnType<typeof differences>): string =>
   )
 
 describe('the difference of two texts', () => {
-  it('is a list of edits that turns the first text into the second without splitting a surrogate pair', () => {
+  it('is a list of edits that turns the first text into the second without splitting a surrogate pair', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '.', '\n', '👩‍💻', '🔥', '🔦', '語', '木'), maxLength: 25 })
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (before, after) => {
         const edits = differences(before, after)
         expect(changed(before, edits)).toBe(after)

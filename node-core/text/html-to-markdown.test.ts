@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { htmlToMarkdown } from './html-to-markdown.ts'
 
@@ -43,7 +43,7 @@ describe('htmlToMarkdown', () => {
     expect(htmlToMarkdown(html)).toBe('ok')
   })
 
-  it('outputs no unescaped script, svg, div or table tag for any random sequence of tags', () => {
+  it('outputs no unescaped script, svg, div or table tag for any random sequence of tags', async () => {
     const tag = fc.constantFrom(
       'p',
       'b',
@@ -67,7 +67,7 @@ describe('htmlToMarkdown', () => {
       tag.map((name) => `</${name}>`),
       fc.constantFrom('text', ' ', '&lt;', '<', '\n'),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         expect(htmlToMarkdown(pieces.join(''))).not.toMatch(/(?<!\\)<(script|svg|div|table)\b/)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { toBase32 } from '../contract/ids.ts'
@@ -21,8 +21,8 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('a text’s initial Yjs update', () => {
-  it('has the same bytes that Yjs encodes for a new document with that text and client id', () => {
-    fc.assert(
+  it('has the same bytes that Yjs encodes for a new document with that text and client id', async () => {
+    await fc.assert(
       fc.property(client, fc.string({ unit: 'binary', maxLength: 300 }), (who, words) => {
         const doc = new Y.Doc()
         doc.clientID = who
@@ -32,27 +32,33 @@ describe('a text’s initial Yjs update', () => {
     )
   })
 
-  it('does not duplicate a note’s text when two devices create the same note and their updates merge in any order', () => {
-    fc.assert(
-      fc.property(note, text, fc.infiniteStream(fc.nat()), fc.string({ maxLength: 20 }), (id, words, chance, more) => {
-        const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]
-        for (const update of one) expect(isTextUpdate(update)).toBe(true)
-        const whole = words.toWellFormed()
-        // One of the two has been edited since.
-        const doc = new Y.Doc()
-        for (const update of one) Y.applyUpdate(doc, update)
-        doc.getText(textName).insert(whole.length, more)
-        const all = [...one, Y.encodeStateAsUpdate(doc), ...other]
-        const shuffled = all.map((update) => ({ update, at: chance.next().value })).sort((a, b) => a.at - b.at)
-        expect(textOf(shuffled.map(({ update }) => update))).toBe(whole + more)
-        expect(textOf([Y.mergeUpdates(shuffled.map(({ update }) => update))])).toBe(whole + more)
-      }),
+  it('does not duplicate a note’s text when two devices create the same note and their updates merge in any order', async () => {
+    await fc.assert(
+      fc.property(
+        note,
+        text,
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        fc.string({ maxLength: 20 }),
+        (id, words, chance, more) => {
+          const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]
+          for (const update of one) expect(isTextUpdate(update)).toBe(true)
+          const whole = words.toWellFormed()
+          // One of the two has been edited since.
+          const doc = new Y.Doc()
+          for (const update of one) Y.applyUpdate(doc, update)
+          doc.getText(textName).insert(whole.length, more)
+          const all = [...one, Y.encodeStateAsUpdate(doc), ...other]
+          const shuffled = all.map((update) => ({ update, at: chance.next().value })).sort((a, b) => a.at - b.at)
+          expect(textOf(shuffled.map(({ update }) => update))).toBe(whole + more)
+          expect(textOf([Y.mergeUpdates(shuffled.map(({ update }) => update))])).toBe(whole + more)
+        },
+      ),
       { numRuns: 50 },
     )
   })
 
-  it('gets a different Yjs client id when the text or the note id differs', () => {
-    fc.assert(
+  it('gets a different Yjs client id when the text or the note id differs', async () => {
+    await fc.assert(
       fc.property(note, note, (id, other) => {
         expect(firstClient(id, 'a')).not.toBe(firstClient(id, 'ab'))
         if (id !== other) expect(firstClient(id, 'a')).not.toBe(firstClient(other, 'a'))

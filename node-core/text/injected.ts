@@ -120,7 +120,7 @@ export function findInjected(text: string, only?: RegExp): Injected[] {
     return { kind, start, end: start + opening.length }
   }
 
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     at = endOfMatch(spaces, text, at)
     const block = fenced || (only && !only.test(startOf(text, at))) ? undefined : blockAt(at)
     if (block) {

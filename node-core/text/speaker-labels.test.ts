@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { testSeed } from '../../tests/kit/soak.ts'
 import { Labels, speakerChoices } from './speaker-labels.ts'
@@ -9,9 +9,9 @@ const chat = (user: string, assistant: string, exchanges = 2) =>
     `${user}\n\nWhy ${n}?\n\n${assistant}\n\nBecause ${n}.`.replaceAll('§', `${n + 1}`),
   ).join('\n\n')
 
-it('finds two unknown labels that take turns, on their own lines or before the text', () => {
+it('finds two unknown labels that take turns, on their own lines or before the text', async () => {
   const words = fc.array(fc.constantFrom('Why is that?', 'Note: it rains.', '', '- a list'), { maxLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(words, { minLength: 6, maxLength: 12 }), fc.constantFrom(': ', ':\n', '\n', '：'), (turns, gap) => {
       const text = turns.map((more, at) => `${at % 2 ? 'Robo' : 'Ada'}${gap}${at} words\n${at < 2 ? more.join('\n') : ''}`)
       expect(offered(text.join('\n'))).toEqual(['Ada', 'Robo'])

@@ -57,7 +57,7 @@ function* runsOf(
   }
   const right = rightOriginOf(update, struct)
   const text = contentOf(update, struct)
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const end =
       at + PIECE < text.length && isLow(text.charCodeAt(at + PIECE)) ? at + PIECE - 1 : Math.min(text.length, at + PIECE)
     const head =

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { stripMarkdown } from './strip-markdown.ts'
 
@@ -52,7 +52,7 @@ describe('stripping Markdown from a search snippet', () => {
     })
   })
 
-  it('never adds or reorders characters, and keeps the highlights on the same words', () => {
+  it('never adds or reorders characters, and keeps the highlights on the same words', async () => {
     const piece = fc.constantFrom(
       '**',
       '*',
@@ -74,7 +74,7 @@ describe('stripping Markdown from a search snippet', () => {
       '1',
       '!',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 60 }), fc.array(fc.nat(120), { maxLength: 6 }), (pieces, ends) => {
         const text = pieces.join('')
         const sorted = [...new Set(ends.map((end) => Math.min(end, text.length)))].sort((a, b) => a - b)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { splitTextUpdate } from './split.ts'
@@ -48,8 +48,8 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('Yjs updates of a text', () => {
-  it('pass validation and parse to the same state vector as in Yjs, for any sequence of concurrent edits', () => {
-    fc.assert(
+  it('pass validation and parse to the same state vector as in Yjs, for any sequence of concurrent edits', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const updates = updatesOf(all)
         for (const update of updates) expect(isTextUpdate(update)).toBe(true)
@@ -62,9 +62,9 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('give the same text in whatever order they are applied, and when some are applied twice', () => {
-    fc.assert(
-      fc.property(steps, fc.infiniteStream(fc.nat()), (all, chance) => {
+  it('give the same text in whatever order they are applied, and when some are applied twice', async () => {
+    await fc.assert(
+      fc.property(steps, fc.iterator(fc.nat(), { minLength: Infinity }), (all, chance) => {
         const updates = updatesOf(all)
         const shuffled = [...updates, ...updates.slice(0, 3)]
           .map((update) => ({ update, at: chance.next().value }))
@@ -76,8 +76,8 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('with a corrupted byte are either rejected by validation or applied by Yjs without an error', () => {
-    fc.assert(
+  it('with a corrupted byte are either rejected by validation or applied by Yjs without an error', async () => {
+    await fc.assert(
       fc.property(steps, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }), (all, changes) => {
         const updates = updatesOf(all)
         const forged = updates.map((update, n) => {
@@ -118,8 +118,8 @@ describe('Yjs updates of a text', () => {
     expect(isTextUpdate(new Uint8Array(updateLimits.bytes + 1))).toBe(false)
   })
 
-  it('that exceed the size limit are split into valid updates that produce the same text', () => {
-    fc.assert(
+  it('that exceed the size limit are split into valid updates that produce the same text', async () => {
+    await fc.assert(
       fc.property(steps, fc.constantFrom('語', 'abc', '\ud83d\udd25'), fc.nat(2), (all, letter, shift) => {
         const doc = new Y.Doc({ gc: false })
         for (const update of updatesOf(all)) Y.applyUpdate(doc, update)

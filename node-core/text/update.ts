@@ -81,7 +81,7 @@ export function readUpdate(bytes: Uint8Array, limits: CountLimits = updateLimits
 function blocks<T extends { client: number }>(reader: Reader, most: number, read: () => T): T[] {
   const count = reader.number(most)
   const found: T[] = []
-  for (let last = MAX_CLIENT + 1; found.length < count; ) {
+  for (let last = MAX_CLIENT + 1; found.length < count;) {
     const block = read()
     if (block.client >= last) fault()
     last = block.client
@@ -124,7 +124,7 @@ function structAt(reader: Reader, client: number, clock: number): Pick<TextStruc
 
 function rangesOf(reader: Reader, count: number): [number, number][] {
   const ranges: [number, number][] = []
-  for (let end = -1; ranges.length < count; ) {
+  for (let end = -1; ranges.length < count;) {
     const clock = reader.number(MAX_CLOCK)
     const length = reader.number(MAX_CLOCK)
     if (clock <= end || length === 0 || clock + length > MAX_CLOCK) fault()

@@ -3,7 +3,8 @@ import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
 import type { ImportFault } from '../contract/library/import-reasons.ts'
 
 export interface Port {
-  postMessage(message: unknown, moved?: ArrayBuffer[]): void
+  postMessage(message: unknown): void
+  postMessage(message: unknown, moved: ArrayBuffer[]): void
   on(event: 'message', listener: (message: unknown) => void): unknown
 }
 // biome-ignore lint/suspicious/noExplicitAny: any function of promises; each side's interface types the calls

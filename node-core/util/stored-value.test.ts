@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { decodeStored, encodeStored } from './stored-value.ts'
 
@@ -13,7 +13,7 @@ const sample = {
   sealed: Buffer.of(3),
 }
 
-it('returns any supported value as it was stored', () => {
+it('returns any supported value as it was stored', async () => {
   const anything = fc.anything({
     withBigInt: true,
     withMap: true,
@@ -23,7 +23,7 @@ it('returns any supported value as it was stored', () => {
   })
   // Only the sign of zero is lost.
   const hasNegativeZero = (value: unknown) => /-0\b(?!\.)/.test(fc.stringify(value))
-  fc.assert(
+  await fc.assert(
     fc.property(
       anything.filter((value) => !hasNegativeZero(value)),
       (value) => void expect(reopened(value)).toEqual(value),

@@ -63,6 +63,6 @@ export function decodeStored<T>(bytes: Uint8Array): T {
   if (bytes[0] === VERSION) return decoder.decode(new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1)) as T
   if (bytes[0] !== V8_HEADER || (bytes[1] !== 15 && bytes[1] !== 16))
     throw new VivimError('store-too-new', 'A stored value has a format that this release cannot read.')
-  // Electron wrote version 16, which Node 24 refuses. It differs from 15 only for buffers of 4 GiB and more.
+  // Electron wrote version 16, which Node 26 refuses. It differs from 15 only for buffers of 4 GiB and more.
   return deserialize(Buffer.concat([Uint8Array.of(V8_HEADER, 15), bytes.subarray(2)]))
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { clearEntryPositions, clearTabPositions, tabPositions } from './tab-positions.ts'
 
@@ -63,8 +63,8 @@ describe('a browser tab’s saved scroll positions', () => {
     expect(() => clearEntryPositions('here', refused)).not.toThrow()
   })
 
-  it('are not loaded from invalid stored data, and are kept in memory when storage is unavailable', () => {
-    fc.assert(
+  it('are not loaded from invalid stored data, and are kept in memory when storage is unavailable', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

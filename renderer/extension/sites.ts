@@ -68,7 +68,7 @@ async function chatgpt(id: string): Promise<Read> {
   const replies = tree ? [tree] : []
   const paged = `/backend-api/conversations/${id}`
   const query = 'include_has_versions=true&num_turns=20'
-  for (let path = `${paged}?${query}`; !tree && replies.length < MAX_PAGES; ) {
+  for (let path = `${paged}?${query}`; !tree && replies.length < MAX_PAGES;) {
     const reply = await request(path, init)
     replies.push(reply)
     const page = valueAt(parseOrUndefined(reply), 'page_info')

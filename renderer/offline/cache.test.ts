@@ -130,7 +130,7 @@ describe('queries on the offline cache', () => {
   it('list each conversation that matches the filter exactly once across all result pages', async () => {
     for (const n of [1, 2, 3, 4, 5]) await held.put(wholeOf(n, { archived: n === 5, models: [n % 2 ? 'Odd' : 'even'] }), n)
     const all: string[] = []
-    for (let cursor: string | null | undefined; cursor !== null; ) {
+    for (let cursor: string | null | undefined; cursor !== null;) {
       const page = conversations['conversations.list'].output.parse(
         await answer(conversations['conversations.list'], { archived: false, limit: 3, ...(cursor ? { cursor } : {}) }),
       )

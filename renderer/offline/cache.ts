@@ -131,7 +131,7 @@ export function createOfflineCache(database: Database): OfflineCache {
     },
     async change(of, part, change) {
       const id = pieceId(of, part)
-      for (let done = false; !done; ) {
+      for (let done = false; !done;) {
         const row = await pieces.get(id)
         const now = await opened<Parameters<typeof change>[0]>(row)
         if (!row || now === undefined) return

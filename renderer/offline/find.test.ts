@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { findMatches, queryOf, snippetOf } from './find.ts'
 
@@ -37,8 +37,8 @@ describe('offline text search', () => {
     expect(found('月はなぜ同じ面を見せる', '同じ面')).toEqual(['同じ', 'じ面'])
   })
 
-  it('highlights only ranges inside the text, for any text', () => {
-    fc.assert(
+  it('highlights only ranges inside the text, for any text', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'grapheme' }),
         fc.string({ unit: 'grapheme', minLength: 1 }),

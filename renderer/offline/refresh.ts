@@ -85,7 +85,7 @@ export async function refreshCache(parts: RefreshDeps): Promise<boolean> {
     changed ||= whole !== undefined || row !== undefined
   }
   async function fetchAll(ids: readonly ConversationId[]): Promise<void> {
-    for (let rest = ids.filter(hasRoomFor); rest.length > 0; ) {
+    for (let rest = ids.filter(hasRoomFor); rest.length > 0;) {
       const batch = rest.slice(0, MAX_COPIES)
       const known = batch.flatMap((id) => rows.get(id)?.version ?? [])
       const { items, done } = await call(copies['conversations.copies'], { conversation: batch, known }, signal)
@@ -112,7 +112,7 @@ export async function refreshCache(parts: RefreshDeps): Promise<boolean> {
     if (total !== undefined && total !== listed) {
       // An interrupted copy resumes, and can be reduced.
       await held.setGlobal('listed', -1)
-      for (let cursor = recent.next; cursor && size < budget; ) {
+      for (let cursor = recent.next; cursor && size < budget;) {
         const { items, next } = await list({ cursor, limit: 200 })
         await fetchAll(items.map(({ id }) => id).filter((id) => !rows.has(id) && !due.includes(id)))
         cursor = next

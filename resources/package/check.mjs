@@ -185,8 +185,9 @@ export function entryFindings(name, text) {
  */
 export async function fuseFindings(binary) {
   const wire = await getCurrentFuseWire(binary)
+  // electron-builder cannot set `WasmTrapHandlers`, which only chooses how WebAssembly's bounds are checked.
   return Object.entries(FuseV1Options)
-    .filter(([, index]) => typeof index === 'number')
+    .filter(([, index]) => typeof index === 'number' && index !== FuseV1Options.WasmTrapHandlers)
     .flatMap(([name, index]) => {
       const key = /** @type {keyof typeof fuses} */ (name[0]?.toLowerCase() + name.slice(1))
       const found = Object.entries(wire).find(([place]) => place === String(index))?.[1]

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // @ts-check
-// The installed `vivim` command. The bundles need Node 24, so on an older Node this starts the packaged one.
+// The installed `vivim` command. On a Node before 26, it starts the packaged one.
 import { spawn, spawnSync } from 'node:child_process'
 import { createRequire } from 'node:module'
 import { constants } from 'node:os'
@@ -23,11 +23,11 @@ function packagedNode() {
   return undefined
 }
 
-if (Number.parseInt(process.versions.node, 10) >= 24) await import(program.href)
+if (Number.parseInt(process.versions.node, 10) >= 26) await import(program.href)
 else {
   const node = packagedNode()
   if (!node) {
-    process.stderr.write(`vivim found no packaged Node for this system. Install Node 24 or newer; this is ${process.version}.\n`)
+    process.stderr.write(`vivim found no packaged Node for this system. Install Node 26 or newer; this is ${process.version}.\n`)
     process.exit(1)
   }
   const child = spawn(node, [fileURLToPath(program), ...process.argv.slice(2)], { stdio: 'inherit' })

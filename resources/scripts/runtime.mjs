@@ -23,14 +23,14 @@ const packages = {
 
 /** @type {string | undefined} */
 let found
-/** Returns the pinned Node's path. Falls back to the system Node (24 or newer) on unsupported architectures or C libraries. */
+/** Returns the pinned Node's path. Falls back to the system Node (26 or newer) on unsupported architectures or C libraries. */
 export function pinnedNode() {
   if (found) return found
   const packaged = packages[/** @type {keyof typeof packages} */ (`${process.platform}-${process.arch}`)]
   const path = packaged && join(root, 'node_modules', packaged)
   if (path && existsSync(path) && (path === process.execPath || spawnSync(path, ['--version']).status === 0)) found = path
-  else if (Number(process.versions.node.split('.')[0]) >= 24) found = process.execPath
-  else fail(`There is no packaged Node for ${process.platform} ${process.arch}. Install Node 24 or newer and try again.`)
+  else if (Number(process.versions.node.split('.')[0]) >= 26) found = process.execPath
+  else fail(`There is no packaged Node for ${process.platform} ${process.arch}. Install Node 26 or newer and try again.`)
   return found
 }
 

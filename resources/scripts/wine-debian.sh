@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs Debian 13 with Wine 10 into a folder, for tests/system/windows.test.ts. Node 24 crashes in Debian 12's Wine 8.
+# Installs Debian 13 with Wine 10 into a folder, for tests/system/windows.test.ts. Node crashes in Debian 12's Wine 8.
 # Run it as root, on Debian or Ubuntu (x64). An interrupted run can be repeated.
 set -eu
 

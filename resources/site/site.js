@@ -34,7 +34,7 @@ function offerDownload() {
 /** @param {Uint8Array<ArrayBuffer>} bytes */
 async function inflates(bytes) {
   const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw')).getReader()
-  for (let size = 0; size <= MAX_CARD_BYTES; ) {
+  for (let size = 0; size <= MAX_CARD_BYTES;) {
     const { value } = await reader.read()
     if (!value) return true
     size += value.length

@@ -1,6 +1,6 @@
 /** The acceptance suite of the blobs port. Each adapter's test file calls {@link blobsAcceptance}. */
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { sha256 } from 'multiformats/hashes/sha2'
 import { describe, expect, it } from 'vitest'
@@ -72,7 +72,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
         .tuple(fc.nat(bytes.length), fc.nat(bytes.length))
         .map(([a, b]) => ({ start: Math.min(a, b), end: Math.max(a, b) }))
       await fc.assert(
-        fc.asyncProperty(range, async ({ start, end }) => {
+        fc.property(range, async ({ start, end }) => {
           expect(same(await readAll(blobs.read(alice, id, { start, end })), bytes.subarray(start, end))).toBe(true)
         }),
         { numRuns: 30 },

@@ -63,7 +63,7 @@ async function nodeWith(contacts: number, offline: number, isHosted = false): Pr
   return async () => {
     const before = process.cpuUsage()
     // Fixed steps would add the same cost to both figures, and so lower their ratio.
-    for (let passed = 0; passed < HOUR; ) {
+    for (let passed = 0; passed < HOUR;) {
       const step = Math.min(Math.max(1, Math.ceil(network.untilNext())), CONTACTS_STEP_MS - (passed % CONTACTS_STEP_MS))
       await local.wait(step)
       passed += step

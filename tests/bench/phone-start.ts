@@ -32,7 +32,7 @@ const proxy = cleanup.use(await phoneProxy())
 proxy.target = node.origin
 
 async function roundTripsUntil(shown: Locator, quietMs = QUIET_MS.usual): Promise<number> {
-  for (let trips = 0, end = Date.now() + GIVE_UP_MS; Date.now() < end; ) {
+  for (let trips = 0, end = Date.now() + GIVE_UP_MS; Date.now() < end;) {
     const sent = proxy.requests.length
     await setTimeout(quietMs)
     if (await shown.isVisible()) return trips

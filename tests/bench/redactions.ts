@@ -38,7 +38,7 @@ async function removalsOn(started: Promise<Machine>) {
   const { call } = socketClient(socketOf(machine), undefined)
   async function unitsOf(conversation: string, showSecrets: boolean): Promise<Map<string, string>> {
     const units = new Map<string, string>()
-    for (let cursor: string | null | undefined; cursor !== null; ) {
+    for (let cursor: string | null | undefined; cursor !== null;) {
       const input = { conversation, cursor }
       const { items, next } = page.parse(
         await call('assistant.call', { name: 'bench', tool: 'read_conversation', input, showSecrets }),

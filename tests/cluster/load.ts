@@ -40,7 +40,7 @@ export function startLoad(url: string, users: readonly User[], pauseMs: number) 
   async function stored(): Promise<string[]> {
     const ids: string[] = []
     for (const user of users)
-      for (let cursor: Cursor | null | undefined; cursor !== null; ) {
+      for (let cursor: Cursor | null | undefined; cursor !== null;) {
         const page = await user.call(url, 'notes.list', { limit: 100, ...(cursor && { cursor }) })
         ids.push(...page.items.map(({ id }) => id))
         cursor = page.next

@@ -140,7 +140,7 @@ const note = (page: Page, text: string): Promise<string> =>
 const notesOf = (page: Page): Promise<string[]> =>
   page.evaluate(async () => {
     const ids: string[] = []
-    for (let cursor = ''; ; ) {
+    for (let cursor = ''; ;) {
       const answer = await fetch(`/api/v1/notes?limit=200${cursor && `&cursor=${encodeURIComponent(cursor)}`}`)
       if (!answer.ok) throw new Error(`${answer.status}`)
       const part: { items: { id: string }[]; next: string | null } = await answer.json()

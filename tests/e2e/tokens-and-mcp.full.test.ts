@@ -106,7 +106,7 @@ it('lets an MCP client whose token is limited to one tag search, read and draft 
   expect(await rest(token, '/api/v1/conversations')).toMatch(/^403.*only with MCP/)
 
   const pages: string[] = []
-  for (let cursor: string | undefined | null; cursor !== null; ) {
+  for (let cursor: string | undefined | null; cursor !== null;) {
     const page = await tool('read_conversation', { conversation: work.id, cursor })
     pages.push(page.items.map((unit: { text: string }) => unit.text).join(''))
     cursor = page.next

@@ -31,7 +31,7 @@ export function pagesAt({ endpoint, output, bare = false }: PagesOptions): Pages
   }
   return {
     async pageOf(target) {
-      for (const until = performance.now() + timeoutMs; performance.now() < until; ) {
+      for (const until = performance.now() + timeoutMs; performance.now() < until;) {
         for (const context of (await connect()).contexts())
           for (const page of context.pages()) if ((await targetOf(page, bare)) === target) return page
         await new Promise((resolve) => setTimeout(resolve, 20))

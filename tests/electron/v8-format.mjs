@@ -1,5 +1,5 @@
 // @ts-check
-// Makes `node:v8` behave as in Electron 43 and later: it writes format 16, which Node 24 refuses, and reads 15 and 16.
+// Makes `node:v8` behave as in Electron 43 and later: it writes format 16, which Node 26 refuses, and reads 15 and 16.
 // The two differ only for buffers of 4 GiB and more.
 import { syncBuiltinESMExports } from 'node:module'
 import v8 from 'node:v8'

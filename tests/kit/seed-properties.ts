@@ -1,5 +1,5 @@
 /** Runs before every test file, so that each property test draws the same cases on every run with the same seed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { testSeed } from './soak.ts'
 
 fc.configureGlobal({ seed: testSeed })

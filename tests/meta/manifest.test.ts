@@ -40,6 +40,11 @@ it('has a lockfile entry for every optional dependency, including those for othe
   expect(missing).toEqual([])
 })
 
+// Each copy has its own registry of schemas, so a certificate's classes work only with the copy that declared them.
+it('installs one copy of the ASN.1 schema library', () => {
+  expect(Object.keys(lock.packages).filter((path) => path.endsWith('/@peculiar/asn1-schema'))).toHaveLength(1)
+})
+
 it('runs every npm script through resources/scripts/run.mjs', () => {
   for (const [name, script] of Object.entries(manifest.scripts)) expect(script).toBe(`node resources/scripts/run.mjs ${name}`)
 })

@@ -183,7 +183,7 @@ it('answers “too-many-requests” to a sender of many invalid anonymous posts 
       () => 'accepted',
       ({ code }) => code,
     )
-  for (let n = 0; n < 120 && (await codeOf()) === 'proof-invalid'; ) n++
+  for (let n = 0; n < 120 && (await codeOf()) === 'proof-invalid';) n++
   expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
 })
 

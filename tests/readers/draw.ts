@@ -87,7 +87,7 @@ export function drawSchedule(seed: number): Step[] {
   }
 
   function addSome(kinds: Kind[], count: number): void {
-    for (const end = steps.length + count; steps.length < end; ) {
+    for (const end = steps.length + count; steps.length < end;) {
       const kind = pick(kinds)
       const drawn = draw[kind]()
       const step = drawn && ({ kind, ...drawn } as Step)

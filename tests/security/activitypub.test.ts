@@ -1,6 +1,6 @@
 /** Forged and malformed activities. Every server here is the test's own, on loopback. */
 import type { ServerResponse } from 'node:http'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
@@ -234,7 +234,7 @@ describe('validation of incoming ActivityPub activities', () => {
       ...'Create Create Update Delete Like Announce Undo Follow Accept Flag Move constructor'.split(' '),
     )
     await fc.assert(
-      fc.asyncProperty(types, changes, fc.oneof(urls, changes), async (type, outer, inner) => {
+      fc.property(types, changes, fc.oneof(urls, changes), async (type, outer, inner) => {
         const body = JSON.stringify(bob.activity(type, typeof inner === 'string' ? inner : bob.note('Fuzz', inner), outer))
         const { status, code } = await post(inbox, body, signedHeaders(inbox, body, bob.signing))
         expect(`${status} ${code}`).toMatch(/^202|^4(?!29)\d\d (?!undefined)/)

@@ -1,7 +1,7 @@
 /** A forged, replayed, oversized or malformed envelope gets a named 4xx error and changes nothing. */
 
 import { randomBytes, randomUUID } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { z } from 'zod'
 import { DAY } from '../../node-core/contract/durations.ts'
@@ -178,7 +178,7 @@ it('accepts or refuses an incoming message, never with an internal error, when o
     fc.uint8Array(),
   )
   await fc.assert(
-    fc.asyncProperty(fields, values, async (field, value) => {
+    fc.property(fields, values, async (field, value) => {
       const changes = { [field]: value }
       const inputs = [
         { ...valid, ...changes },

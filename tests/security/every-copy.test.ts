@@ -3,7 +3,7 @@
  * it is restricted, and the words are looked for everywhere.
  */
 import 'fake-indexeddb/auto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { toolDefinitions } from '../../node-core/assistants/tools/tool-definitions.ts'
@@ -26,8 +26,8 @@ import { standInModel } from '../kit/stand-in-model.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
 import { holdersOf } from '../kit/store/labels.ts'
 
-const shuffled = <T>(items: T[], round: number): T[] =>
-  fc.sample(fc.shuffledSubarray(items, { minLength: items.length }), { seed: seed * 10 + round, numRuns: 1 })[0] ?? []
+const shuffled = async <T>(items: T[], round: number): Promise<T[]> =>
+  (await fc.sample(fc.shuffledSubarray(items, { minLength: items.length }), { seed: seed * 10 + round, numRuns: 1 }))[0] ?? []
 
 const home = fileFolder()
 let world: TwoComputers
@@ -164,7 +164,7 @@ async function useEverywhere(planted: PlantedChat, round: number): Promise<Used>
   await sync()
   const used = { conversation, units: (await desktop.call('conversations.units', { conversation })).items, ids: new Set([run]) }
   for (const id of [conversation, linkCopy, used.units[0]?.id ?? '']) used.ids.add(id as never)
-  for (const [at, [name, use]] of shuffled(Object.entries(uses), round).entries()) {
+  for (const [at, [name, use]] of (await shuffled(Object.entries(uses), round)).entries()) {
     if (!use || !(name in api || name in toolDefinitions)) continue
     const node = at % 2 === 0 || name === 'chats.send' ? desktop : laptop
     const answer = await callAsOwner(node, name, await use(used, node)).catch((error) => {
@@ -218,7 +218,7 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
     const { conversation } = used
     expect((await leaksToTokens(desktop, planted, used)).length).toBeGreaterThan(30)
 
-    const [one, other] = shuffled([desktop, laptop], 1) as [SocialNode, SocialNode]
+    const [one, other] = (await shuffled([desktop, laptop], 1)) as [SocialNode, SocialNode]
     await one.call('projects.set-private', { conversations: [conversation], private: true })
     await sync()
     expect.soft(await leaksToTokens(other, planted, used)).toEqual([])
@@ -243,7 +243,7 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
     const planted = plantedChat(`tapir${first}`)
     const used = await useEverywhere(planted, 3)
     const { shares: live } = await desktop.call('conversations.remains', { conversations: [used.conversation] })
-    const [hider, writer] = shuffled([desktop, laptop], 3) as [SocialNode, SocialNode]
+    const [hider, writer] = (await shuffled([desktop, laptop], 3)) as [SocialNode, SocialNode]
     const edit = (node: SocialNode) => async () => {
       const change = node === hider ? { redact: Object.values(planted.word) } : { comment: 'On second thoughts' }
       for (const { id: share } of live) await node.call('shares.edit', { share, ...change })
@@ -311,7 +311,7 @@ describe(`a chat that was used everywhere (VIVIM_TEST_SEED=${seed})`, { timeout:
       ),
       ['chats.delete-message', { chat, message }] as const,
     ]
-    for (const [at, [name, input]] of shuffled(steps, 4).entries())
+    for (const [at, [name, input]] of (await shuffled(steps, 4)).entries())
       await (at % 2 === 0 ? laptop : desktop).call(name, input as never)
     await sync()
     // The index of posts is purged at most every ten minutes, and at the start.

@@ -1,6 +1,6 @@
 /** A malformed body never ends the process, and a closed account's tokens stop working at once. */
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
@@ -62,7 +62,7 @@ describe.each(bodied)('the API method %s', (_name, method) => {
 
 it('does not crash on arbitrary bytes, sent as a body or in place of an HTTP request', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uint8Array({ maxLength: 300 }),
       fc.constantFrom('application/json', 'application/json; charset=utf-16', 'text/plain', 'application/cbor', '\u00ff'),
       async (body, type) => {
@@ -74,7 +74,7 @@ it('does not crash on arbitrary bytes, sent as a body or in place of an HTTP req
     { numRuns: 60 },
   )
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 300 }),
       (bytes) =>
         new Promise<void>((resolve) => {

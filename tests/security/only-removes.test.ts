@@ -1,5 +1,5 @@
 /** A restriction only removes: no choice in the share dialog brings back what was hidden or left out. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { SharePreview } from '../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../node-core/contract/api/social/shares.ts'
@@ -202,7 +202,7 @@ it('reveals no word by any order of Leave out, Trim, Hide and selection', async 
   const chats = []
   /** Each turn is a part, under the suggested heading. */
   const headings = new Map()
-  for (const [at, some] of fc.sample(somePairs, { seed: testSeed, numRuns: sized(6, 30) }).entries()) {
+  for (const [at, some] of (await fc.sample(somePairs, { seed: testSeed, numRuns: sized(6, 30) })).entries()) {
     const turns = [...some.map(([first]) => first), ...some.map(([, second]) => second)].flat()
     // Without a title of its own, a chat is named after a prompt.
     const { id, messages } = await importTurns(ada, turns as string[], { title: at % 2 ? 'New chat' : 'Advice for Marguerite' })
@@ -215,7 +215,7 @@ it('reveals no word by any order of Leave out, Trim, Hide and selection', async 
   }
   const choices = fc.array(fc.tuple(fc.constantFrom(...Object.keys(steps)), fc.nat(50)), { minLength: 3, maxLength: 8 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...chats), choices, fc.boolean(), async (chat, chosen, hasHeadings) => {
+    fc.property(fc.constantFrom(...chats), choices, fc.boolean(), async (chat, chosen, hasHeadings) => {
       let source: ShareSource = { items: [chat], headings: hasHeadings ? headings.get(chat) : undefined }
       let shown = await preview(source)
       for (const [name, number] of chosen) {

@@ -115,7 +115,7 @@ const suspects = (): Promise<string[]> =>
 
 /** Opens everything that is folded, and what is folded inside; what opens is there with the next frame. */
 async function unfold(): Promise<void> {
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const folded = [...document.querySelectorAll<HTMLDetailsElement>('main details:not([open])')]
     for (const one of folded) one.open = true
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))

@@ -1,7 +1,7 @@
 /** Captures, share links, pasted text and add-only tokens, on a whole node. */
 import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
 import { api } from '../../node-core/contract/api/index.ts'
@@ -421,8 +421,8 @@ describe('pasting text or a link to import it', () => {
     await expect(node.call('imports.get', { import: asked.id })).rejects.toMatchObject({ code: 'not-found' })
   })
 
-  it('decodes any JSON value embedded in a ChatGPT share page, and returns undefined for a circular reference', () => {
-    fc.assert(
+  it('decodes any JSON value embedded in a ChatGPT share page, and returns undefined for a circular reference', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const data = JSON.parse(JSON.stringify(value))
         expect(JSON.stringify(chatgptShareIn(chatgptSharePage(data)))).toBe(JSON.stringify(data))

@@ -30,7 +30,7 @@ async function run(args: string[], parts: object): Promise<string> {
   const options = { json: args.includes('--json'), environment: {}, monotonic: () => 0 }
   const terminal = createTerminal({ input: new PassThrough(), output, errors: output }, options)
   expect(await parsed.command.run(parsed.given, { terminal, signal: new AbortController().signal, ...parts } as Context)).toBe(0)
-  return String(output.read())
+  return String(output.read(output.readableLength))
 }
 const vivim = ({ call }: Pick<Machine, 'call'>, ...args: string[]): Promise<string> =>
   run(args, { connect: async () => ({ call, remote: true, [Symbol.asyncDispose]: async () => {} }) })

@@ -1,5 +1,5 @@
 /** The feed keeps pages, counts and people in memory. None of that may outlive a change. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { InputOf } from '../../node-core/bin/client/client.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
@@ -256,8 +256,8 @@ describe('a node that follows Fediverse accounts', async () => {
     const step = fc.tuple(fc.nat(2), fc.nat(3), fc.boolean())
     const names = Object.keys(changes)
     const rounds = fc.shuffledSubarray(names, { minLength: names.length })
-    const order = fc.sample(rounds, { seed: testSeed, numRuns: sized(6, 200) }).flat()
-    const steps = fc.sample(step, { seed: testSeed, numRuns: order.length, unbiased: true })
+    const order = (await fc.sample(rounds, { seed: testSeed, numRuns: sized(6, 200) })).flat()
+    const steps = await fc.sample(fc.noBias(step), { seed: testSeed, numRuns: order.length })
     const effective = new Set<string>()
     let before = await read()
     for (const [n, [who, target, on]] of steps.entries()) {

@@ -74,7 +74,7 @@ it('lists every hit once when matches by meaning take places on the first page',
   for (const perConversation of [true, false])
     for (const limit of [1, 3, 20]) {
       const titles = []
-      for (let page = await node.find('noisy vehicle', { limit, perConversation }); ; ) {
+      for (let page = await node.find('noisy vehicle', { limit, perConversation }); ;) {
         expect(page.items.length).toBeLessThanOrEqual(limit)
         titles.push(...page.items.map((hit) => hit.conversation?.title))
         if (!page.next) break

@@ -53,7 +53,7 @@ it('streams presence changes over SSE and WebSocket, without adding to either ac
   own.send('presence', { online: true, status: 'busy' }, 1)
   expect(await own.next()).toMatchObject({ type: 'presence', id: 1, payload: { status: 'busy' } })
   const counters: number[] = []
-  for (let status = ''; status !== 'busy'; ) {
+  for (let status = ''; status !== 'busy';) {
     const { payload } = await watcher.nextOf('presence')
     if (payload.did === ada.did) counters.push(payload.counter)
     status = payload.status

@@ -118,7 +118,7 @@ it.for(Object.keys(agents) as Program[])(
     await node.call('projects.update', { project, rule: 'usual', lift: true })
     expect(await search()).toMatchObject([{ conversation }])
     let read = ''
-    for (let cursor: unknown; cursor !== null; ) {
+    for (let cursor: unknown; cursor !== null;) {
       const page = await node.call('assistant.call', { name: 'test', tool: 'read_conversation', input: { conversation, cursor } })
       read += JSON.stringify(page)
       cursor = page.next

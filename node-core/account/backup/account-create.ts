@@ -56,7 +56,7 @@ export async function* accountBackupBytes(
       yield encodeRecord({ type: 'file', id: file, size })
       yield* blobs.read(did, file, undefined, signal)
     }
-    for (let position = 0, more = true; more; ) {
+    for (let position = 0, more = true; more;) {
       throwIfCancelled(signal)
       const page = await readMissingEvents(reader, { id, sealer: keysOf(id).sealer }, snapshot, undefined, position)
       yield encodeRecord({ type: 'events', events: page.events })

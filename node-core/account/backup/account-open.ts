@@ -59,7 +59,7 @@ export async function openAccountBackup(path: string, phrase: string): Promise<A
     size: reader.size,
     damaged: start.damaged ?? 0,
     async *records(onProgress, signal) {
-      for (let position = first; ; ) {
+      for (let position = first; ;) {
         const { record, next } = await recordAt(position, signal)
         yield record.type === 'file' ? { ...record, bytes: range(next, record.size, signal) } : record
         position = next + (record.type === 'file' ? record.size : 0)

@@ -1,6 +1,6 @@
 import { appendFile, mkdir, open, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
@@ -302,7 +302,7 @@ describe('an invalid backup', () => {
     await refuses(Buffer.from('PK not a backup at all'), /^backup-unknown$/)
     await refuses(Buffer.concat([good, Buffer.alloc(1)]), /^backup-damaged$/)
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 12, max: good.length - 1 }), fc.boolean(), (position, cut) =>
+      fc.property(fc.integer({ min: 12, max: good.length - 1 }), fc.boolean(), (position, cut) =>
         refuses(cut ? good.subarray(0, position) : changed(position), /^(backup-damaged|phrase-mismatch)$/),
       ),
       {

@@ -207,7 +207,7 @@ async function* piecesOf(path: string, size: number, signal: AbortSignal | undef
   const file = await open(path, 'r')
   try {
     const buffer = new Uint8Array(PIECE)
-    for (let filled = PIECE; filled === PIECE; ) {
+    for (let filled = PIECE; filled === PIECE;) {
       throwIfCancelled(signal)
       filled = 0
       for (let read = -1; read !== 0 && filled < PIECE; filled += read)

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { cp, mkdir, open, readdir, rename, rm, stat, statfs, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
@@ -303,14 +303,14 @@ describe('a chain of incremental backups', () => {
   })
 })
 
-it('rebuilds a changed, grown or shrunk database file exactly from its old bytes plus an incremental backup’s blocks', () => {
+it('rebuilds a changed, grown or shrunk database file exactly from its old bytes plus an incremental backup’s blocks', async () => {
   const block = fc.uint8Array({ minLength: 1, maxLength: 3 }).map((seed) => Buffer.alloc(BLOCK, Buffer.from(seed)))
   const store = fc
     .tuple(fc.array(block, { maxLength: 8 }), fc.uint8Array({ maxLength: 20 }))
     .map(([blocks, rest]) => Buffer.concat([...blocks, rest]))
   const piecesOf = (bytes: Buffer) =>
     Array.from({ length: Math.ceil(bytes.length / BLOCK) }, (_, n) => bytes.subarray(n * BLOCK, (n + 1) * BLOCK))
-  fc.assert(
+  await fc.assert(
     fc.property(store, store, (before, after) => {
       const first = blockFilter(undefined)
       for (const piece of piecesOf(before)) expect(first.take(piece)).toBe(true)

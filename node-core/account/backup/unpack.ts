@@ -59,7 +59,7 @@ async function putBlocks(file: FileHandle, { size, changed }: Changed, bytes: As
   let at = 0
   let left = 0
   for await (const piece of bytes) {
-    for (let taken = 0; taken < piece.length; ) {
+    for (let taken = 0; taken < piece.length;) {
       if (left === 0) {
         at = (numbers.next().value ?? 0) * BLOCK
         left = Math.min(BLOCK, size - at)

@@ -1,6 +1,6 @@
 /** Publishing and verifying account records. */
 import { decode, encode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -184,7 +184,7 @@ describe('an account’s signed public record', () => {
   it('is rejected when any byte is changed', async () => {
     await publish('Hanna')
     const good = await recordOf()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const bad = Uint8Array.from(good)
         bad[at] = (bad[at] ?? 0) ^ flip

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, type KeyObject } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { codeOf } from '../../../tests/kit/error-code.ts'
@@ -224,10 +224,10 @@ describe('a device pairing invitation', () => {
 })
 
 describe('a pairing code', () => {
-  it('is parsed regardless of letter case, spaces, dashes and look-alike digits, and rejected when malformed', () => {
+  it('is parsed regardless of letter case, spaces, dashes and look-alike digits, and rejected when malformed', async () => {
     const bytes = fc.stringMatching(/^[a-z2-7]{8}$/)
     const between = fc.constantFrom('', ' ', '-', ' – ', '\t')
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, between, between, (right, before, middle) => {
         const written = `${before}${right.slice(0, 4)}${middle}${right.slice(4)}`
         expect(readCode(written)).toBe(right)

@@ -33,7 +33,7 @@ export async function backfillOnce(parts: FillPeerDeps, signal: AbortSignal): Pr
 async function pull({ account, backfiller, peer, onProgress }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
-  for (let after: FillCursor | null = null; ; ) {
+  for (let after: FillCursor | null = null; ;) {
     signal.throwIfAborted()
     const { wanted, next } = await backfiller.lacking(account, after)
     const { given } = isEmpty(wanted) ? { given: nothing } : await peer.fill({ given: nothing, wanted, after: null }, signal)
@@ -55,7 +55,7 @@ async function push({ account, backfiller, peer, onProgress }: FillPeerDeps, sig
   let left = false
   let given: FillPayload = nothing
   let before = ''
-  for (let after: FillCursor | null = null; ; ) {
+  for (let after: FillCursor | null = null; ;) {
     signal.throwIfAborted()
     const { lacking, next } = await peer.fill({ given, wanted: nothing, after }, signal)
     given = await backfiller.read(account, lacking)

@@ -78,7 +78,7 @@ export function createBackfiller(parts: FillDeps): Backfiller {
   ): Promise<Pick<MissingPage, 'next'> & { blobs: FillWants['blobs'] }> {
     const found: FillWants['blobs'] = []
     const damaged = await damagedFiles(reader, id, keysOf(id))
-    for (let at = after; ; ) {
+    for (let at = after; ;) {
       const page = await files.list(id, at, SCAN_BATCH)
       const here: BlobId[] = []
       for (const file of page) {

@@ -177,7 +177,7 @@ async function pullPages(
 export async function pullUntil(parts: OutboundDeps, enough: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
   const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
   const vectorClock = clockOf(await readLogSnapshot(parts.reader, parts.account.id))
-  for (let cursor: SyncPosition | null = null, more = true; more && !(await enough()); ) {
+  for (let cursor: SyncPosition | null = null, more = true; more && !(await enough());) {
     const answer = await parts.peer.exchange({ cursor, vectorClock, changes: [], ...(await parts.clocks.times()) }, signal)
     // The peer may be a thief, so it cannot relay a revoked device's events.
     await storeReceived(parts, answer.events, report, 'any')
@@ -261,7 +261,7 @@ export async function runSyncLoop(
         filling = undefined
       })
   }
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     const rest = new AbortController()
     const either = AbortSignal.any([signal, rest.signal])
     // Subscribe first, so changes made during the sync are not missed.

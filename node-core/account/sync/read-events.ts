@@ -33,7 +33,7 @@ export async function* readEvents(
   { id, sealer, within }: { id: number; sealer: Sealer; within?: ReadonlySet<number> | undefined },
   positions: readonly number[],
 ): AsyncGenerator<SignedEvent & { local: number; position: number; seq: number }> {
-  for (let at = 0; at < positions.length; ) {
+  for (let at = 0; at < positions.length;) {
     const first = positions[at] ?? 0
     let count = 1
     while (count < SPAN && positions[at + count] === first + count) count++

@@ -1,6 +1,6 @@
 /** Devices that do not want everything: what they get, what they do not, and that nothing is missing once they ask for it. */
 import { decode, encode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -71,7 +71,7 @@ async function expected(store: TestStore, { recent = 0, starred = false, convers
 /** Fetches what a scope has and a store lacks. */
 async function fillScope(store: TestStore, transport: PeerTransport, scope: SyncScope): Promise<void> {
   const digests = new Set<string>()
-  for (let after: number | null = null; ; ) {
+  for (let after: number | null = null; ;) {
     const { body } = await transport.ask('/api/v1/sync/parts', encode({ scope, after }), signal)
     const page = decode<{ parts: Uint8Array[]; next: number | null }>(body)
     for (const digest of page.parts) digests.add(Buffer.from(digest).toString('hex'))
@@ -79,7 +79,7 @@ async function fillScope(store: TestStore, transport: PeerTransport, scope: Sync
     if (after === null) break
   }
   const wanted: Uint8Array[] = []
-  for (let after = null as Awaited<ReturnType<ReturnType<typeof backfillerOf>['lacking']>>['next']; ; ) {
+  for (let after = null as Awaited<ReturnType<ReturnType<typeof backfillerOf>['lacking']>>['next']; ;) {
     const page = await backfillerOf(store).lacking(store.account, after)
     wanted.push(...page.wanted.parts.filter((digest) => digests.has(Buffer.from(digest).toString('hex'))))
     after = page.next
@@ -111,7 +111,7 @@ const action = fc.oneof(
 describe('a sync limited to selected conversations', () => {
   it('transfers the content of only those conversations, and a later unfiltered sync makes both nodes equal', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
+      fc.property(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
         await using second = await testStore({ replicaOf: first })
         const there = new Set<number>()

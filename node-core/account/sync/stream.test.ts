@@ -1,7 +1,7 @@
 /** New events as an event stream, over real HTTP. */
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type Event, eventsIn } from '../../../tests/kit/nodes/plain-http.ts'
@@ -69,7 +69,7 @@ describe('the stream of new events', () => {
     expect(first?.data).toMatchObject({ newCursor, merkleRoot, vectorClock })
     await append('a')
     const got: object[] = []
-    for (let last: Event | undefined = first; last?.data.merkleRoot !== (await exchange({})).merkleRoot; ) {
+    for (let last: Event | undefined = first; last?.data.merkleRoot !== (await exchange({})).merkleRoot;) {
       last = await stream.next()
       got.push(...(last?.data.events ?? []))
     }
@@ -80,7 +80,7 @@ describe('the stream of new events', () => {
     let run = 0
     const steps = fc.array(fc.constantFrom('write', 'write', 'read', 'cut'), { minLength: 3, maxLength: 14 })
     await fc.assert(
-      fc.asyncProperty(steps, async (steps) => {
+      fc.property(steps, async (steps) => {
         const known = await all()
         let stream = await listen()
         let last = (await stream.next())?.id

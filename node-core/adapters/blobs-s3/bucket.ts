@@ -117,7 +117,7 @@ export function openBucket({ url, pageSize = 1000, ...credentials }: BucketOptio
       await send('DELETE', key, { expected: [404], ...limit })
     },
     async *list(prefix: string): AsyncGenerator<{ key: string; size: number; modified: number }> {
-      for (let next: Record<string, string> | undefined = {}; next; ) {
+      for (let next: Record<string, string> | undefined = {}; next;) {
         const query: Record<string, string> = { 'list-type': '2', 'max-keys': String(pageSize), prefix, ...next }
         const page = xmlOf((await send('GET', '', { query })).bytes)
         for (const entry of DomUtils.getElementsByTagName('Contents', page))

@@ -98,7 +98,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     stack.addEventListener(event, forgetAddresses, on)
 
   async function openStream(target: PeerTarget, protocol: string, signal: AbortSignal) {
-    for (const deadline = performance.now() + LIMITED_OPEN_MS; ; ) {
+    for (const deadline = performance.now() + LIMITED_OPEN_MS; ;) {
       const connection = await connect(target, signal)
       // Older nodes have no resumable streams, and get the plain protocol.
       const protocols = connection.limits ? [...new Set([RESUMABLE_PROTOCOL, protocol])] : [protocol]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createAddressPolicy } from './address-policy.ts'
 import { permittedDescription } from './webrtc-description.ts'
@@ -14,9 +14,9 @@ it('keeps public candidates, and drops those for private, loopback and link-loca
   expect(permittedDescription(sdp, mayDial)).toBe(`${[...head, ...kept].join('\r\n')}\r\n`)
 })
 
-it('lets no private candidate through, however its line is spaced, cased or joined to another', () => {
+it('lets no private candidate through, however its line is spaced, cased or joined to another', async () => {
   const filler = fc.string({ unit: fc.constantFrom(' ', '\t', '\r', '\n', '\0', 'a', '='), maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...head, candidate('11.1.1.1')), filler, filler, (line, before, inside) => {
       const sdp = `${line}${before}a=${inside}CANDIDATE:1 1 udp 1 10.0.0.5 80 typ host`
       expect(permittedDescription(sdp, mayDial)).not.toMatch(/^\s*a=\s*candidate:.*10\.0\.0\.5/im)

@@ -110,7 +110,7 @@ export async function openInbox(
     // A range that ends in * includes the last mail, whatever its UID. If that is missing, the server has cut the range, as
     // Madmail does after 257 numbers. UIDs have gaps, so the rest is read by sequence number.
     let last = await read(`${after + 1}:*`, true)
-    for (let before = -1; last > before && last < Math.min(known, count()) && found.size < limit; ) {
+    for (let before = -1; last > before && last < Math.min(known, count()) && found.size < limit;) {
       before = last
       last = await read(`${last + 1}:*`, false)
     }

@@ -23,7 +23,7 @@ export async function* readCursor<Row>(
   const cursor = `c${cursors++}`
   const { text, values = [] } = toQuery(sql, parameters)
   await query({ text: `DECLARE ${cursor} NO SCROLL CURSOR FOR ${text}`, values })
-  for (let count = ROWS_PER_FETCH; count === ROWS_PER_FETCH; ) {
+  for (let count = ROWS_PER_FETCH; count === ROWS_PER_FETCH;) {
     const { rows } = await query({ text: `FETCH ${ROWS_PER_FETCH} FROM ${cursor}` })
     count = rows.length
     yield* rows as Row[]

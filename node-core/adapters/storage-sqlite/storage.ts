@@ -160,7 +160,7 @@ export class SqliteStorage implements Storage {
   }
 
   async shrink(signal?: AbortSignal): Promise<void> {
-    for (let left = Number.POSITIVE_INFINITY; left > 0; ) {
+    for (let left = Number.POSITIVE_INFINITY; left > 0;) {
       if (signal?.aborted) throw new VivimError('cancelled')
       const now = await this.#queue.run(() => {
         this.#writer.exec(`PRAGMA incremental_vacuum(${shrinkPages})`)

@@ -26,13 +26,13 @@ function parseBody(body: Buffer): ClientHello {
   let rest = body.subarray(34)
   for (const width of [1, 2, 1]) rest = vector(rest, width)[1]
   const extensions = new Map<number, Buffer>()
-  for (rest = vector(rest, 2)[0]; rest.length > 0; ) {
+  for (rest = vector(rest, 2)[0]; rest.length > 0;) {
     const [content, next] = vector(rest.subarray(2), 2)
     extensions.set(rest.readUInt16BE(), content)
     rest = next
   }
   const protocols: string[] = []
-  for (let list = extensions.get(ALPN)?.subarray(2); list?.length; ) {
+  for (let list = extensions.get(ALPN)?.subarray(2); list?.length;) {
     const [name, next] = vector(list, 1)
     protocols.push(name.toString('latin1'))
     list = next
@@ -44,7 +44,7 @@ function parseBody(body: Buffer): ClientHello {
 /** Returns undefined if more bytes are needed. Throws if they are not a ClientHello. It may span several records. */
 export function parseClientHello(bytes: Buffer): ClientHello | undefined {
   const fragments: Buffer[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     if (bytes[at] !== HANDSHAKE_RECORD || fragments.length >= 64) throw new RangeError('not a TLS handshake')
     if (at + 5 > bytes.length) break
     const end = at + 5 + bytes.readUInt16BE(at + 3)

@@ -71,7 +71,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
   ): Promise<HttpResponse> =>
     withDeadline(timeout + (dialerFor(URL.parse(text)?.hostname ?? '') ? PROXY_DELAY_MS : 0), outer, async (signal) => {
       const seen = new Set<string>()
-      for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
+      for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href);) {
         seen.add(url.href)
         const response = await exchangeWithAnyRoots(url, {
           body,

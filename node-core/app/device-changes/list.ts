@@ -19,7 +19,7 @@ export async function* voidEventsOf(
   device: Did,
 ): AsyncIterable<StoredEvent> {
   const { id } = accountOf(account)
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const page = await readVoid(reader, id, keysOf(id).sealer, { device, position, limit: PAGE })
     yield* page
     if (page.length < PAGE) return

@@ -16,7 +16,7 @@ const AFTER_CHUNKS = Number.MAX_SAFE_INTEGER
 export async function copyFiles(account: AccountRef, backfiller: Backfiller, peer: SyncPeer, signal: AbortSignal): Promise<void> {
   let bytes = 0
   // Each pass takes one piece of every file, so small files arrive first.
-  for (let taken = 1; taken > 0 && bytes < MAX_FILE_BYTES; ) {
+  for (let taken = 1; taken > 0 && bytes < MAX_FILE_BYTES;) {
     taken = 0
     const pages = await missingFiles(account, backfiller)
     while (pages.length > 0 && bytes < MAX_FILE_BYTES) {
@@ -33,7 +33,7 @@ export async function copyFiles(account: AccountRef, backfiller: Backfiller, pee
 
 async function missingFiles(account: AccountRef, backfiller: Backfiller): Promise<FillWants[]> {
   const pages: FillWants[] = []
-  for (let after: FillCursor | null = { part: AFTER_CHUNKS, blob: new Uint8Array(0) }; after; ) {
+  for (let after: FillCursor | null = { part: AFTER_CHUNKS, blob: new Uint8Array(0) }; after;) {
     const { wanted, next } = await backfiller.lacking(account, after)
     if (wanted.blobs.length > 0) pages.push(wanted)
     after = next

@@ -37,7 +37,7 @@ export function spawnWriter(data: WriterData, entry = threadEntry('writer')): Wa
     worker.once('exit', resolve)
   })
   let crash: Error | undefined
-  worker.on('error', (error) => {
+  worker.on('error', (error: Error) => {
     crash = error
   })
   const writer = connect<WriterThread>(worker, closed)

@@ -37,16 +37,18 @@ export function removeValue(text: string, path: JSONPath): string {
   const parent = member?.parent
   if (!member || !parent) return text
   const siblings = parent.children ?? []
+  const previous = siblings[siblings.indexOf(member) - 1]
   const scanner = createScanner(text, true)
-  const commas = [member, siblings[siblings.indexOf(member) - 1]].flatMap((node) => {
+  const commas = [member, previous].flatMap((node) => {
     if (!node) return []
     scanner.setPosition(endOf(node))
     scanner.scan()
     return text[scanner.getTokenOffset()] === ',' ? { offset: scanner.getTokenOffset(), length: 1, content: '' } : []
   })
   const above = text.slice(0, member.offset).trimEnd()
+  const gap = above.slice(previous ? endOf(previous) : parent.offset)
   // The line break after a comment must stay, unless another one follows.
-  const endsComment = /\/\/.*$/.test(above) && !/^[ \t]*,?[ \t]*[\r\n]/.test(text.slice(endOf(member)))
+  const endsComment = /\/\/.*$/.test(gap) && !/^[ \t]*,?[ \t]*[\r\n]/.test(text.slice(endOf(member)))
   const offset = endsComment ? member.offset : above.length
   const cut = applyEdits(text, [{ offset, length: endOf(member) - offset, content: '' }, ...commas.slice(0, 1)])
   const end = endOf(parent) - (text.length - cut.length)

@@ -1,7 +1,7 @@
 /** Setup beside what the user and other tools keep in the same files. */
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parse } from 'jsonc-parser'
 import { describe, expect, it } from 'vitest'
 import { agentHome } from '../../../tests/kit/services/agent-home.ts'
@@ -57,12 +57,12 @@ it('gives Claude Code on Windows a whole command once Cursor, which drops “arg
 })
 
 describe('comments', () => {
-  it('stay in a JSON file wherever they are when the entry is removed', () => {
+  it('stay in a JSON file wherever they are when the entry is removed', async () => {
     const edit = serverEdit({ path: 'settings.json', section: 'mcp' }, {})
     const gap = fc.constantFrom('', ' ', '\n  ', ' // note\n', ' // note\r\n  ', '/* note */')
     const names = fc.shuffledSubarray(['a', 'b', 'vivim']).map((some) => [...new Set([...some, 'vivim'])])
-    fc.assert(
-      fc.property(names, fc.boolean(), fc.infiniteStream(gap), (members, hasLastComma, gaps) => {
+    await fc.assert(
+      fc.property(names, fc.boolean(), fc.iterator(gap, { minLength: Infinity }), (members, hasLastComma, gaps) => {
         const spaced = (token: string): string => gaps.next().value + token + gaps.next().value
         const list = members.map((name) => spaced(`"${name}": {"args": ["--client"]}`)).join(',') + (hasLastComma ? ',' : '')
         const text = `{${spaced('"x": 1')},${spaced(`"mcp": {${list}}`)},${spaced('"y": 2')}}`

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { agentHome } from '../../../tests/kit/services/agent-home.ts'
 import { type AgentClient, agentClients, setupTargets } from '../../contract/api/library/agents.ts'
@@ -44,20 +44,21 @@ describe('the hook that prints the brief', () => {
     },
   )
 
-  it('leaves any settings file as it was when it is added and removed', () => {
+  it('leaves any settings file as it was when it is added and removed', async () => {
     const edit = hookEdit('settings.json', 'SessionStart', { command: 'vivim recall --hook codex --data d' })
     const hooks = fc.record(
       { Stop: fc.jsonValue(), SessionStart: fc.array(fc.jsonValue(), { minLength: 1 }) },
       { requiredKeys: ['Stop'] },
     )
     const settings = fc.record({ first: fc.jsonValue(), hooks, last: fc.jsonValue() }, { requiredKeys: [] })
-    fc.assert(
+    await fc.assert(
       fc.property(settings, fc.constantFrom('', ' ', '    ', '\t'), (value, indent) => {
         const text = JSON.stringify(value, null, indent)
         const added = edit.apply(text, true) ?? ''
         expect(JSON.parse(added).hooks.SessionStart.at(-1)).toEqual({ command: 'vivim recall --hook codex --data d' })
         expect(edit.apply(added, false)).toBe(text)
       }),
+      { examples: [[{ hooks: { Stop: null, SessionStart: [{ url: 'https://example.org' }] } }, '']] },
     )
   })
 

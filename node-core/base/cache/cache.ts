@@ -109,7 +109,7 @@ export function createCache<T>(
 
   async function rewrite(account: Did, change: (values: T[]) => Promise<T[]>): Promise<void> {
     const id = idOf(account)
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const rows = await rowsOf(account, { cursor, limit: VALUES_PER_REWRITE - 1 })
       const opened = rows.flatMap((row) => open(account, row).map((value) => ({ row, value })))
       const results = await change(opened.map(({ value }) => value))

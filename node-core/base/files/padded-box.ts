@@ -5,7 +5,7 @@
  *     box     = nonce (12) | ciphertext | tag (16)
  *     trimmed = key (32) | length of the box (4) | the box up to its padding | tag (16)
  */
-import { createCipheriv, createSecretKey } from 'node:crypto'
+import { createCipheriv } from 'node:crypto'
 
 const KEY = 32
 const HEADER = KEY + 4
@@ -16,7 +16,7 @@ const STEP = 256
 
 /** A box of `length` bytes that holds only zeros, without its tag. */
 function emptyBox(key: Uint8Array, nonce: Uint8Array, length: number): Buffer {
-  const stream = createCipheriv('aes-256-gcm', createSecretKey(key), nonce).update(Buffer.alloc(length - NONCE - TAG))
+  const stream = createCipheriv('aes-256-gcm', key, nonce).update(Buffer.alloc(length - NONCE - TAG))
   return Buffer.concat([nonce, stream])
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { crc32, deflateSync, inflateSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rebuildProfile } from './color-profile.ts'
 import { stripImage } from './strip-image.ts'
@@ -17,10 +17,10 @@ const images: [string, string, (block: string) => string][] = [
 
 it.each(images)(
   'removes metadata and trailing bytes from an image in the format %s, and does not throw if a byte is corrupted',
-  (format, block, build) => {
+  async (format, block, build) => {
     expect(stripImage(bytes(`${build(block)}trailer`))).toEqual({ mime: `image/${format}`, bytes: bytes(build('')) })
     const image = bytes(build(block))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(image.length - 1),
         fc.nat(255),

@@ -51,7 +51,7 @@ function profileSegment(segments: Buffer[]): Buffer[] {
 function stripJpeg(bytes: Buffer): Buffer[] {
   const kept = [slice(bytes, 0, 2)]
   const profile: Buffer[] = []
-  for (let at = 2; ; ) {
+  for (let at = 2; ;) {
     if (bytes[at] !== 0xff) throw new RangeError('A JPEG marker is missing.')
     while (bytes[at + 1] === 0xff) at++
     const marker = bytes.readUInt8(at + 1)
@@ -90,7 +90,7 @@ function profileChunk(chunk: Buffer): Buffer[] {
 function stripPng(bytes: Buffer): Buffer[] {
   const kept = [slice(bytes, 0, 8)]
   let profile: Buffer[] | undefined
-  for (let at = 8; ; ) {
+  for (let at = 8; ;) {
     const chunk = slice(bytes, at, at + 12 + bytes.readUInt32BE(at))
     const type = ascii(chunk, 4, 4)
     if (pngChunks.has(type)) kept.push(chunk)
@@ -109,7 +109,7 @@ const WEBP_PROFILE = 0x20
 
 function stripWebp(bytes: Buffer): Buffer[] {
   const kept: Buffer[] = []
-  for (let at = 12; at < 8 + bytes.readUInt32LE(4); ) {
+  for (let at = 12; at < 8 + bytes.readUInt32LE(4);) {
     const size = bytes.readUInt32LE(at + 4)
     const chunk = Buffer.from(slice(bytes, at, at + 8 + size + (size % 2)))
     const type = ascii(chunk, 0, 4)

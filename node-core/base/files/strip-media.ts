@@ -34,7 +34,7 @@ function createEditor(original: Uint8Array) {
   }
   function boxes(from: number, to: number): Box[] {
     const found: Box[] = []
-    for (let start = from; start + 8 <= to; ) {
+    for (let start = from; start + 8 <= to;) {
       const size = bytes.readUInt32BE(start)
       const body = start + (size === 1 ? 16 : 8)
       const end = size === 0 ? to : start + (size === 1 ? Number(bytes.readBigUInt64BE(start + 8)) : size)

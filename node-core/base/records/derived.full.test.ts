@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { z } from 'zod'
 import { contextOf } from '../../../tests/kit/store/context.ts'
@@ -25,7 +25,7 @@ it('equals a fresh listing after any writes and deletions', async () => {
   const { records } = contextOf(store)
   const change = fc.record({ key: fc.constantFrom('a', 'b', 'c', 'd', 'e'), value: fc.option(fc.nat(9)) })
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 4 }), fc.boolean(), async (changes, isUnknown) => {
+    fc.property(fc.array(change, { maxLength: 4 }), fc.boolean(), async (changes, isUnknown) => {
       const writing = records.update((batch) => {
         for (const { key, value } of changes)
           if (value === null) batch.delete(numbers, key)

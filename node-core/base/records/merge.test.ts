@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { sized, testSeed } from '../../../tests/kit/soak.ts'
@@ -133,7 +133,7 @@ it('gives each field a value that no other change has replaced, and the stricter
   let world = await computers()
   let count = 0
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 14 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 4, maxLength: 14 }), async (steps) => {
       // Each sync sends the whole log, so a short one is cheaper.
       if (++count % 5 === 0) {
         await world[Symbol.asyncDispose]()
@@ -177,7 +177,7 @@ it('gives each field a value that no other change has replaced, and the stricter
 it('keeps a record only if someone wrote it after seeing every deletion that nobody undid', async () => {
   const action = fc.record({ on: computer, from: computer, kind: fc.constantFrom('pull', 'pull', 'write', 'write', 'delete') })
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { minLength: 3, maxLength: 12 }), async (steps) => {
+    fc.property(fc.array(action, { minLength: 3, maxLength: 12 }), async (steps) => {
       await using world = await computers()
       await world.a.edit({})
       await world.sync()
@@ -208,9 +208,9 @@ it('keeps a record only if someone wrote it after seeing every deletion that nob
   )
 })
 
-it('gives the same result in any order for the rules that ignore the time', () => {
+it('gives the same result in any order for the rules that ignore the time', async () => {
   const flags = fc.array(fc.boolean(), { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(flags, fc.array(fc.integer(), { minLength: 1 }), (values, numbers) => {
       expect(values.reduce((a, b) => either(a, b))).toBe(values.includes(true))
       expect(values.reduce((a, b) => both(a, b))).toBe(!values.includes(false))

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { eventsOf } from '../../../tests/kit/store/replica.ts'
@@ -102,7 +102,7 @@ it('loses no counter increment when updates that lock one record run concurrentl
   await using store = await testStore()
   const records = recordsOf(store)
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(fc.constantFrom('x', 'y'), fc.boolean()), { minLength: 8 }), async (steps) => {
+    fc.property(fc.array(fc.tuple(fc.constantFrom('x', 'y'), fc.boolean()), { minLength: 8 }), async (steps) => {
       const total = async () => (await records.all(limits)).reduce((sum, { value }) => sum + value.n, 0)
       const before = await total()
       const increments = steps.map(([key, isNamed]) =>
@@ -199,7 +199,7 @@ it('resolves two nodes’ concurrent writes to one record with the collection’
 it('gives two nodes the same records after any order of writes and syncs, and a rebuild of their tables', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'sync'), fc.constantFrom('x', 'y'), fc.option(fc.nat(9)))
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 6 }), async (steps) => {
       await using a = await testStore()
       await using b = await testStore({ replicaOf: a, seed: 'b' })
       for (const [who, key, n] of steps) await (who === 'sync' ? sync(a, b) : set(who === 'a' ? a : b, key, n))

@@ -14,6 +14,4 @@ export type FollowUp = (
  * - A function gets each record of the replaced store, and writes what must hold in the restored one.
  */
 export type RepeatRule<T, Batch> =
-  | false
-  | 'merged'
-  | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']
+  false | 'merged' | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']

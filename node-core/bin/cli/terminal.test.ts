@@ -21,7 +21,7 @@ function stage({
   const errors = Object.assign(new PassThrough(), { isTTY: tty, columns: 60 })
   let now = 0
   const terminal = createTerminal({ input, output, errors }, { json, environment, monotonic: () => now })
-  const taken = (stream: PassThrough) => String(stream.read() ?? '')
+  const taken = (stream: PassThrough) => String(stream.read(stream.readableLength) ?? '')
   return {
     terminal,
     input,

@@ -61,7 +61,7 @@ export async function keepSession(
       }
     }
     await node.call('sessions.end', { session: own.token.session }).catch(() => undefined)
-    for (let next: OwnSession | undefined; next === undefined; ) {
+    for (let next: OwnSession | undefined; next === undefined;) {
       if (signal.aborted) return
       next = await begin(node).catch(() => undefined)
       if (next) own = next

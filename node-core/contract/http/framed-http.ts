@@ -44,7 +44,7 @@ export function byteReader(source: Bytes): ByteReader {
   return {
     async read(length) {
       const bytes = new Uint8Array(length)
-      for (let filled = 0; filled < length; ) {
+      for (let filled = 0; filled < length;) {
         if (rest.length === 0) {
           const next = await chunks.next()
           if (next.done) throw new VivimError('bad-request', 'The message is incomplete.')

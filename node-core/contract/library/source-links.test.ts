@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { isSourceLink, maskSourceLinks, numberLink, withSourceLinks } from './source-links.ts'
 
@@ -27,9 +27,9 @@ it('removes the marker of a source that may not be named', () => {
   })
 })
 
-it('writes one whole link for any address and title', () => {
+it('writes one whole link for any address and title', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a ()[]"\\|<>\n!') })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (path, title) => {
       const written = numberLink({ number: 2, url: `https://a.example/${path}`, title })
       expect(isSourceLink(written)).toBe(true)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { cardOf } from './card.ts'
 import { highlightAt } from './highlight.ts'
@@ -86,7 +86,7 @@ it('closes a list’s code block inside the list when the passage ends in it', (
   expect(highlightAt([more(text, 'list')], range)?.text).toBe('1. Mix:\n\n   ```\n   flour\n   …\n   ```')
 })
 
-it('gives a bounded, well-formed highlight for any units, including lines of 10,000 characters', () => {
+it('gives a bounded, well-formed highlight for any units, including lines of 10,000 characters', async () => {
   const piece = fc.constantFrom('word ', 'x', '𝒳', '| a ', '\n', '**', '`', '$$', '\\frac{a}', '[a](b)', '語。', ' ', ': ', '[')
   const text = fc
     .tuple(fc.array(piece, { maxLength: 5 }), fc.constantFrom(1, 40, 10_000))
@@ -96,7 +96,7 @@ it('gives a bounded, well-formed highlight for any units, including lines of 10,
     kind: fc.constantFrom('prose', 'table', 'math', 'code', 'list', 'heading'),
     text,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, { minLength: 1, maxLength: 4 }), (units) => {
       expect(highlight.parse(cardOf({ content: contentOf(...units) }).highlight).text.isWellFormed()).toBe(true)
     }),

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { BlobId } from '../ids.ts'
 import { applyAddition, openAddition, sealAddition } from './package-addition.ts'
@@ -21,7 +21,7 @@ async function packageOf(texts: string[], files: Uint8Array[], model: string) {
 it('rebuilds the exact bytes of any package from any other', () => {
   const parts = fc.tuple(fc.array(fc.string({ unit: 'grapheme' })), fc.array(fc.uint8Array(), { maxLength: 3 }), fc.string())
   return fc.assert(
-    fc.asyncProperty(parts, parts, fc.boolean(), async ([texts, files, model], more, extend) => {
+    fc.property(parts, parts, fc.boolean(), async ([texts, files, model], more, extend) => {
       const base = await packageOf(texts, files, model)
       const next = await (extend ? packageOf([...texts, ...more[0]], [...files, ...more[1]], more[2]) : packageOf(...more))
       const addition = await openAddition('id', next.ref, await sealAddition('id', base, next, randomBytes(NONCE_BYTES)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { hashtagsIn, mentionsIn, splitText, typedMention, typedTag } from './post-text.ts'
 
@@ -52,9 +52,9 @@ it('finds an unfinished mention or tag by the same rules', () => {
   expect(['a ＃料', '#نرم\u200c', 'a #', 'C#', '#a b'].map(typedTag)).toEqual(['＃料', '#نرم\u200c', '#', undefined, undefined])
 })
 
-it('splits any text into pieces that join to it again', () => {
+it('splits any text into pieces that join to it again', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'#＃@ .()[]_a/看，\ud800', 'https://', 'www.'), size: 'medium' })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => splitText(given).reduce((all, piece) => all + piece.text, '') === given),
     { seed: 1, numRuns: 300 },
   )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { openPackage, sealBox, sealPackage } from './share-package.ts'
 
@@ -21,7 +21,7 @@ it('throws “package-invalid” when shared content decrypts correctly but the 
     .map((json) => new TextEncoder().encode(json))
     .map((json) => Uint8Array.of(0, 0, json.length >> 8, json.length, ...json))
   await fc.assert(
-    fc.asyncProperty(fc.oneof(fc.uint8Array(), framed), async (plain) => {
+    fc.property(fc.oneof(fc.uint8Array(), framed), async (plain) => {
       await expect(openPackage('a', key, await sealBox(key, 'share-package/a', plain, nonce))).rejects.toMatchObject(invalid)
     }),
     { seed: 1, numRuns: 300 },

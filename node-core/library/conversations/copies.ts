@@ -31,7 +31,7 @@ export async function everyItem<Item>(
 export function copyHandlers(reads: Reads): Handlers<typeof copies> {
   async function pathOf(conversation: ConversationId, call: Call<Copies>) {
     const units: ConversationCopy['units'] = []
-    for (let size = 0; ; ) {
+    for (let size = 0; ;) {
       const { items, next, leaf, total } = decoded(
         await reads['conversations.units']({ conversation, at: units.length, limit }, call),
       )

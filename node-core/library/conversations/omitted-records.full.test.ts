@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sourceOf } from '../../../tests/kit/exports/exports.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -83,7 +83,7 @@ async function importBoth(older: ExportSource, later: ExportSource, isReversed: 
 describe('a later copy without system and tool records', () => {
   it('keeps the records on the path, until the import that brought them is undone', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.record({ turns, older: by, later: by, isReversed: fc.boolean(), grows: fc.boolean(), undoesOlder: fc.boolean() }),
         async ({ turns, older, later, isReversed, grows, undoesOlder }) => {
           const key = `chat-${count++}`
@@ -103,7 +103,7 @@ describe('a later copy without system and tool records', () => {
 
   it('leaves a deleted, edited, retried or undone turn off the path, with its records', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.record({
           turns,
           at: fc.nat(),

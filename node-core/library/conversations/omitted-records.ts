@@ -75,7 +75,7 @@ export function linkRecords(state: Tree): void {
   /** The records from `from` up to `until`. Empty if anything else is between them, such as a deleted turn. */
   function recordsBetween(from: Parent, until: Parent, below: string): TreeEntry[] {
     const records: TreeEntry[] = []
-    for (let id = from; id !== until; ) {
+    for (let id = from; id !== until;) {
       const entry = id === null || id === below ? undefined : byId.get(id)
       if (!entry || records.length > entries.length) return []
       // Two ends are compared only if the conversation is unchanged. An answer that one copy lacks there came from a tool, as a

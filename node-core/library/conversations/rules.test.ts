@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type Contribution,
@@ -75,8 +75,8 @@ const essence = (state: ConversationState) => ({
 })
 
 describe('merging imported versions of a conversation', () => {
-  it('gives the same result in any order, and when some versions are repeated', () => {
-    fc.assert(
+  it('gives the same result in any order, and when some versions are repeated', async () => {
+    await fc.assert(
       fc.property(
         contributions.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all.slice(0, 2)]))),
         ([all, other]) => {
@@ -89,8 +89,8 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('takes each field from the newest version that has the field, and includes the messages of every version', () => {
-    fc.assert(
+  it('takes each field from the newest version that has the field, and includes the messages of every version', async () => {
+    await fc.assert(
       fc.property(contributions, (all) => {
         const newest = all.reduce((best, one) => (one.stamp.updated >= best.stamp.updated ? one : best))
         const state = fold([...all.filter((one) => one !== newest), newest])
@@ -110,8 +110,8 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('gives each changed message a new search index id, and lists its old id as one to remove from the index', () => {
-    fc.assert(
+  it('gives each changed message a new search index id, and lists its old id as one to remove from the index', async () => {
+    await fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')
         const stamps = new Map(all.map((one) => [one.n, one.stamp]))
@@ -179,8 +179,8 @@ describe('merging the user’s edits of a conversation', () => {
     for (const { edits: some, time, device } of all) mergeEdit(state, some, time, device)
     return state.edits
   }
-  it('gives each field its most recently edited value, even when edits arrive out of order or twice', () => {
-    fc.assert(
+  it('gives each field its most recently edited value, even when edits arrive out of order or twice', async () => {
+    await fc.assert(
       fc.property(
         edits.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all]))),
         ([all, other]) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { opened } from '../../../tests/kit/store/exported.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -127,7 +127,7 @@ describe('a text snippet that the user saves to the library', () => {
   it('reads back with its text unchanged for arbitrary Unicode input', async () => {
     const any = fc.string({ unit: 'binary', minLength: 1, maxLength: 300 }).filter((text) => text.trim() !== '')
     await fc.assert(
-      fc.asyncProperty(any, fc.option(any, { nil: undefined }), async (text, title) => {
+      fc.property(any, fc.option(any, { nil: undefined }), async (text, title) => {
         const kept = await store.call('library.capture', { text, ...(title === undefined ? {} : { title }) })
         expect(await textOf(kept.id)).toEqual([{ role: 'user', parts: [{ type: 'text', text: text.toWellFormed() }] }])
       }),

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { ArchiveEntry } from '../../base/exporter.ts'
@@ -39,7 +39,7 @@ describe('writing a ZIP archive', () => {
       { selector: ({ name }) => name, maxLength: 5 },
     )
     await fc.assert(
-      fc.asyncProperty(files, async (all) => {
+      fc.property(files, async (all) => {
         const bytes = await bytesOf(
           archiveOf(from(all.map(({ name, pieces, compress }) => entry(`ü/${name}`, pieces, { compress })))),
         )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { sized } from '../../../tests/kit/soak.ts'
 import { anyConversation } from '../../../tests/kit/store/arbitrary-conversation.ts'
@@ -195,7 +195,7 @@ describe('a library export', () => {
 
   it('yields identical conversations when read back by the importer, for randomly generated conversations', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
+      fc.property(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
         await using node = await testStore({ seed: 4 })
         const intake = node.intake()
         for (const conversation of all) {

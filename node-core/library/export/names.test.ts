@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ConversationId } from '../../contract/ids.ts'
 import { isAttachment } from '../imports/reading/names.ts'
@@ -8,8 +8,8 @@ const id = 'abcdefghijklmnopqrstuvwxya' as ConversationId
 const blob = `bafkrei${'a'.repeat(52)}`
 
 describe('exported file names', () => {
-  it('are valid on every operating system, for any title', () => {
-    fc.assert(
+  it('are valid on every operating system, for any title', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.string({ unit: 'grapheme', minLength: 90 })),
         fc.option(fc.integer()),

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { forTest } from '../../../tests/kit/cleanup.ts'
 import { sourceOf } from '../../../tests/kit/exports/exports.ts'
@@ -67,7 +67,7 @@ describe('a step', () => {
     expect(part.steps).toEqual([{ kind: 'other', state: 'not-run' }])
   })
 
-  it('fits the schema for any source, tool and input', () => {
+  it('fits the schema for any source, tool and input', async () => {
     const names =
       'exec edit edit_file terminal run_commands run_command run_in_terminal apply_diff replace_file_content constructor'
     const fields = fc.constantFrom(...'path uri edits command commands diff CommandLine TargetFile cwd'.split(' '))
@@ -78,7 +78,7 @@ describe('a step', () => {
       input,
       fc.json(),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([source, name, value, output]) => {
         const [{ steps: own = [] }] = stated(source, [call(name, value as Json), result(output)]).messages[0].parts
         expect(steps.parse(own)).toEqual(own)

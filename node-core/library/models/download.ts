@@ -61,10 +61,10 @@ export async function download(file: PinnedFile, options: Download): Promise<voi
   {
     // Writes name their position, so two processes that share the folder write the same bytes to the same place.
     await using handle = await open(path, constants.O_WRONLY | constants.O_CREAT)
-    for (let { size } = await handle.stat(); size < file.bytes; ) {
+    for (let { size } = await handle.stat(); size < file.bytes;) {
       options.onProgress(size)
       const [start, bytes] = await fetchWithRetries(options, file, size)
-      for (size = start; size < start + bytes.length; )
+      for (size = start; size < start + bytes.length;)
         size += (await handle.write(bytes.subarray(size - start), { position: size })).bytesWritten
     }
   }

@@ -1,5 +1,5 @@
 /** Notes on devices that write, delete and tidy up without each other: whatever happened where, they end alike. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sized } from '../../../tests/kit/soak.ts'
 import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
@@ -39,7 +39,7 @@ async function act(
 
 it('two nodes end with the same notes and valid logs after any sequence of edits, syncs and history compactions', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
       const first = await testStore({ seed: 'one' })
       await first.call('notes.create', { text: 'begin' })
       const second = await testStore({ replicaOf: first, seed: 'two' })

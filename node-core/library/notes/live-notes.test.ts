@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { timers } from '../../../tests/kit/clock.ts'
@@ -193,7 +193,7 @@ describe('a note that is open on several devices', () => {
       ms: fc.constantFrom(500, 2000, 10_000),
     })
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
         const { store, live, time, note, errors } = await opened()
         const devices = [1, 2, 3].map((client) => notePage(store, live, note.id, client))
         const all = await Promise.all(devices)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
@@ -89,12 +89,12 @@ describe('importing an export with an edited message block', () => {
 })
 
 describe('rebasing the user’s edit onto a changed original text', () => {
-  it('combines the user’s change with the original’s change, and prefers the user’s when both change the same word', () => {
+  it('combines the user’s change with the original’s change, and prefers the user’s when both change the same word', async () => {
     expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
     expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
     expect(rebaseEdits('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')
     const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '👩‍💻', '語'), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, text, (original, edited, now) => {
         expect(rebaseEdits(original, edited, original)).toBe(edited)
         expect(rebaseEdits(original, original, now)).toBe(now)

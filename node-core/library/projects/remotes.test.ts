@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { remotesOf } from './git-config.ts'
 import { normalRemote } from './remotes.ts'
@@ -20,8 +20,8 @@ it.each([
   expect(normalRemote(address)).toBe(remote)
 })
 
-it('keeps nothing of a password', () => {
-  fc.assert(
+it('keeps nothing of a password', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.constantFrom('https://', 'ssh://'), (password, scheme) => {
       expect(['example.org/acme/shop', undefined]).toContain(normalRemote(`${scheme}ada:${password}@example.org/acme/shop.git`))
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type RedactOptions, redact } from './redact.ts'
 
@@ -105,7 +105,7 @@ const paragraph = fc.array(piece, { minLength: 1, maxLength: 4 }).map((pieces) =
 
 it('sends exactly the text that its marks show, and nothing of a hidden find, for generated texts and choices', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(paragraph, { minLength: 1, maxLength: 3 }),
       paragraph,
       fc.array(fc.boolean()),

@@ -29,7 +29,7 @@ function withoutCode(message: string): string {
 }
 
 function* split(text: string): Iterable<string> {
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const next = text.slice(start, start + PASSAGE_CHARACTERS)
     const breaks = next.length < PASSAGE_CHARACTERS ? [] : ['\n', '. ', ' '].map((mark) => next.lastIndexOf(mark) + 1)
     const length = breaks.find((at) => at > PASSAGE_CHARACTERS / 2) ?? next.length

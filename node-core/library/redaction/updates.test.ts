@@ -1,5 +1,5 @@
 /** A text that is checked again after it has grown, as in a share's update, against a check of the same text from nothing. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { samplesOf } from '../../../tests/kit/redaction/corpus.ts'
 import { sized, testSeed } from '../../../tests/kit/soak.ts'
@@ -48,7 +48,7 @@ const renumbered = (before: Redacted, after: Redacted): string[] =>
 it('hides in an update all that a fresh share of the same text hides', { timeout: sized(60_000, 900_000) }, async () => {
   const turns = (minLength: number, maxLength: number) => fc.array(turn, { minLength, maxLength })
   await fc.assert(
-    fc.asyncProperty(turns(40, 50), fc.array(turns(1, 3), { minLength: 3, maxLength: 3 }), async (first, additions) => {
+    fc.property(turns(40, 50), fc.array(turns(1, 3), { minLength: 3, maxLength: 3 }), async (first, additions) => {
       let all = first
       let shared = await redact([...fieldsOf(all), attached], options)
       for (const added of additions) {

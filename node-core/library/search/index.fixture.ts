@@ -1,6 +1,6 @@
 /** Search test fixtures: a sealer, random documents and a brute-force reference search. */
 import { createSecretKey } from 'node:crypto'
-import type FastCheck from 'fast-check'
+import type * as FastCheck from 'fast-check'
 import { AesSealer } from '../../crypto/seal.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { SearchDocument } from '../../ports/documents.ts'

@@ -76,7 +76,7 @@ it('lists one search result from each matching conversation before a second resu
   const whole = await ask(store, 'leek soup')
   expect(new Set(whole.items.slice(0, 3).map(({ conversation }) => conversation?.id)).size).toBe(3)
   const paged = []
-  for (let page = await ask(store, 'leek soup', { limit: 3 }); ; ) {
+  for (let page = await ask(store, 'leek soup', { limit: 3 }); ;) {
     paged.push(...page.items)
     if (!page.next) break
     page = await ask(store, 'leek soup', { limit: 3, cursor: page.next })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sized } from '../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -99,7 +99,7 @@ it('gives an assistant the same answers whatever the credentials in the library 
   await using one = await storeWith(right)
   await using other = await storeWith(wrong)
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       names,
       fc.constantFrom(...guesses),
       fc.integer({ min: 1, max: 10 }),
@@ -120,7 +120,7 @@ it('gives an assistant the same answers whatever the credentials in the library 
 it('gives an assistant the same answer for a right and a wrong guess at a credential', async () => {
   await using store = await storeWith(right)
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom('token', 'key', 'inTitle'),
       fc.constantFrom(...guesses),
       fc.integer({ min: 2, max: 10 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { endingOf } from '../../text/tools/endings.ts'
 import { errorIn } from './commands.ts'
@@ -23,8 +23,8 @@ describe('the gist of an answer', () => {
     ['> Delete the production database\n\n```\nrm -rf build output\n```', ''],
   ])('of %j is %j', (answer, gist) => expect(gistOf(answer)).toBe(gist))
 
-  it('is one short, well-formed line for any text', () => {
-    fc.assert(
+  it('is one short, well-formed line for any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 600, size: 'max' }), (text) => {
         for (const line of [gistOf(text), requestOf(text)]) {
           expect(line).toMatch(/^[^\n\r]{0,220}$/)
@@ -67,8 +67,8 @@ describe('a command', () => {
   })
 })
 
-it('finds every line of an edit in its filter, however the line is wrapped', () => {
-  fc.assert(
+it('finds every line of an edit in its filter, however the line is wrapped', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 2, maxLength: 60 }), (words) => {
       expect(mayHold(filterOf(words.join(',\n  ')), pairsIn(words.slice(-5).join(' ')))).toBe(true)
     }),

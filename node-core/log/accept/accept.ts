@@ -172,7 +172,7 @@ export function createAccept(parts: AcceptDeps) {
     }
     let ready = prepare(0)
     await before
-    for (let from = 0; from < incoming.length; ) {
+    for (let from = 0; from < incoming.length;) {
       // Yield to other writers.
       await setImmediate()
       const { group, sound, proved } = ready

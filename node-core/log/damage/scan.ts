@@ -70,7 +70,7 @@ const selectApplied = "SELECT 1 FROM projection WHERE account = ? AND name = 'li
 
 export async function scanLog(storage: Transactor, scan: Scan): Promise<void> {
   const { account } = scan
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const from: number = after
     after = await storage.transaction((tx) => {
       let named: Promise<Set<string>> | undefined

@@ -1,5 +1,5 @@
 import { encode, decode as reference } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
 import { anyText, anyValue } from '../../../tests/kit/store/arbitrary-cbor.ts'
@@ -17,8 +17,8 @@ const outcome = (work: () => unknown): unknown => {
 }
 
 describe('reading DAG-CBOR', () => {
-  it('decodes the same values as the reference implementation', () => {
-    fc.assert(
+  it('decodes the same values as the reference implementation', async () => {
+    await fc.assert(
       fc.property(value, (any) => {
         const bytes = encode(any)
         expect(decode(bytes)).toEqual(reference(bytes))
@@ -26,8 +26,8 @@ describe('reading DAG-CBOR', () => {
     )
   })
 
-  it('accepts or rejects damaged bytes as the reference implementation does', () => {
-    fc.assert(
+  it('accepts or rejects damaged bytes as the reference implementation does', async () => {
+    await fc.assert(
       fc.property(value, fc.nat(), fc.nat(255), fc.nat(), (any, place, byte, cut) => {
         const bytes = encode([any])
         bytes[place % bytes.length] = byte

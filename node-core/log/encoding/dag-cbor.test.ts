@@ -1,5 +1,5 @@
 import { decode, encode as reference } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
 import { anyValue } from '../../../tests/kit/store/arbitrary-cbor.ts'
@@ -9,8 +9,8 @@ import { encode } from './dag-cbor.ts'
 const value = anyValue()
 
 describe('DAG-CBOR encoding', () => {
-  it('encodes the same bytes as the reference implementation', () => {
-    fc.assert(
+  it('encodes the same bytes as the reference implementation', async () => {
+    await fc.assert(
       fc.property(value, (any) => {
         expect(Buffer.from(encode(any)).toString('hex')).toBe(Buffer.from(reference(any)).toString('hex'))
       }),

@@ -1,5 +1,5 @@
 import { decode, encode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
 import { codeOfSync } from '../../../tests/kit/error-code.ts'
@@ -48,7 +48,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     expect(Buffer.compare(signEnvelope(parsed.envelope, device).bytes, sound.bytes)).toBe(0)
   })
 
-  it('accepts randomly mutated bytes only if the parsed header re-encodes to exactly those bytes', () => {
+  it('accepts randomly mutated bytes only if the parsed header re-encodes to exactly those bytes', async () => {
     const bytes = fc.oneof(
       fc.record({ at: fc.nat(sound.bytes.length - 1), to: fc.nat(255) }).map(({ at, to }) => {
         const other = Uint8Array.from(sound.bytes)
@@ -64,7 +64,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
         .record({ seq: fc.maxSafeNat(), counter: fc.maxSafeNat(), type: fc.string({ maxLength: 101 }) })
         .map(({ seq, counter, type }) => changed({ seq, time: [seq, counter], type })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (some) => {
         if (codeOfSync(() => parseEnvelope(some)) !== 'none') return
         const { id, unsigned, envelope: parsed, sig } = parseEnvelope(some)
@@ -187,8 +187,8 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     }
   })
 
-  it('throws no error other than event-not-canonical or event-too-large, for any input bytes', () => {
-    fc.assert(
+  it('throws no error other than event-not-canonical or event-too-large, for any input bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), (noise, at) => {
         const spliced = Buffer.from(sound.bytes)
         spliced.set(noise.subarray(0, 8), at % (spliced.length - 8))
@@ -203,8 +203,8 @@ describe('parsing a signed event header (parseEnvelope)', () => {
 })
 
 describe('the hybrid logical clock for event timestamps', () => {
-  it('returns a timestamp later than its previous one, even when the system clock stands still or goes back', () => {
-    fc.assert(
+  it('returns a timestamp later than its previous one, even when the system clock stands still or goes back', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 5 })), (shown) => {
         let last: Hlc = [0, 0]
         for (const now of shown) {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { deflateRawSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as openpgp from 'openpgp'
 import { describe, expect, it } from 'vitest'
 import { isEncrypted } from '../../../tests/kit/mail/filter.ts'
@@ -48,7 +48,7 @@ describe('a mail', () => {
       bytes: fc.uint8Array({ maxLength: 300 }),
     })
     return fc.assert(
-      fc.asyncProperty(fc.array(item, { maxLength: 30 }), async (items) => {
+      fc.property(fc.array(item, { maxLength: 30 }), async (items) => {
         const mail = await mailOf(items, [ada.publicKey, bo.publicKey])
         const cipherText = cipherTextOf(mail)
         expect(isEncrypted(mail.toString())).toBe(true)
@@ -90,7 +90,7 @@ describe('a mail', () => {
 
   it('opens unchanged or not at all when it is damaged', async () => {
     const packed = Buffer.from(await packItems(hello))
-    const property = fc.asyncProperty(damaged(cipherTextOf(await mailOf(hello))), async (bytes) => {
+    const property = fc.property(damaged(cipherTextOf(await mailOf(hello))), async (bytes) => {
       const opened = await decrypt(bytes, [ada])
       expect(opened === undefined || packed.equals(opened)).toBe(true)
     })
@@ -157,7 +157,7 @@ describe('parsing', () => {
       ...samples.map(damaged),
       fc.uint8Array().map((bytes) => deflateRawSync(bytes)),
     )
-    const property = fc.asyncProperty(input, async (bytes) => {
+    const property = fc.property(input, async (bytes) => {
       const summary = summarize(bytes.toString('latin1'))
       if (summary.kind === 'mail') expect([summary.digest.length, Number.isSafeInteger(summary.time)]).toEqual([32, true])
       expect(cipherTextIn(bytes)?.length ?? 0).toBeLessThanOrEqual(bytes.length)

@@ -26,7 +26,7 @@ function moreData(stream: Duplex, stallMs: number = STALL_MS): Promise<void> {
 
 /** Yields exactly `length` bytes as they arrive, and leaves the rest in the stream. */
 export async function* readBytes(stream: Duplex, length: number, stallMs?: number): AsyncGenerator<Buffer> {
-  for (let left = length; left > 0; ) {
+  for (let left = length; left > 0;) {
     const chunk: Buffer | null = stream.read(Math.min(left, stream.readableLength))
     if (chunk) {
       left -= chunk.length

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type ComputerLink, formatComputerLink, parseComputerLink } from './link.ts'
 
@@ -16,8 +16,8 @@ it.each([text, `My link: “${text}”.`, `${text.replace(/.{72}/g, '$&\r\n')}\n
   (pasted) => expect(parseComputerLink(pasted)).toEqual(link),
 )
 
-it('refuses a link that is cut short or has a wrong character', () => {
-  fc.assert(
+it('refuses a link that is cut short or has a wrong character', async () => {
+  await fc.assert(
     fc.property(fc.nat(text.length - 2), fc.boolean(), (at, isCut) => {
       const rest = isCut ? '' : (text[at] === 'A' ? 'B' : 'A') + text.slice(at + 1)
       expect(() => parseComputerLink(text.slice(0, at) + rest)).toThrow(expect.objectContaining({ code: 'bad-request' }))

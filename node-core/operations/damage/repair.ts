@@ -28,9 +28,7 @@ export interface WantedParts {
   files: BlobId[]
 }
 export type FoundPart =
-  | { chunk: Uint8Array }
-  | { position: number; envelope: Uint8Array }
-  | { file: BlobId; bytes: AsyncIterable<Uint8Array> }
+  { chunk: Uint8Array } | { position: number; envelope: Uint8Array } | { file: BlobId; bytes: AsyncIterable<Uint8Array> }
 export interface BackupSearch {
   account: Did
   path: string

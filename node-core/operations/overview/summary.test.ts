@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { overview } from '../../contract/api/overview.ts'
 import { type NodeFacts, summarize } from './summary.ts'
@@ -97,8 +97,8 @@ const anyFacts = fc.record({
     .map((more) => peer(more).peer),
 })
 
-it('says that friends reach the user if and only if a row shows a route that works', () => {
-  fc.assert(
+it('says that friends reach the user if and only if a row shows a route that works', async () => {
+  await fc.assert(
     fc.property(anyFacts, (facts) => {
       const { tone, rows } = overview['overview.get'].output.parse(summarize({ ...off, ...facts }))
       expect(tone === 'good').toBe([rows.server, rows.peer, rows.mail].some((row) => row.tone === 'good'))

@@ -1,5 +1,5 @@
 /** Reads the page as a PrivateBin does: through Showdown, with that page's options. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DomUtils, parseDocument } from 'htmlparser2'
 import showdown from 'showdown'
 import { expect, it } from 'vitest'
@@ -152,10 +152,10 @@ const pieces = [
     '[x](javascript:go())',
   ],
 ]
-it('lets no text add markup to the page, or make it load anything', () => {
+it('lets no text add markup to the page, or make it load anything', async () => {
   const allowed =
     /^(?:a|b|bdi|blockquote|br|code|details|div|em|h[3-6]|hr|i|img|li|p|pre|small|span|strong|sub|summary|sup|ul|dl|dt|dd|table|tbody|tr|td)$/
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 8 }), (chosen) => {
       const text = chosen.join('')
       const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')

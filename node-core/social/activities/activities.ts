@@ -172,7 +172,7 @@ export function createActivities(
     signal.addEventListener('abort', resume, { once: true })
     try {
       await shared.subscribed
-      for (let position = start; !signal.aborted; ) {
+      for (let position = start; !signal.aborted;) {
         changed = Promise.withResolvers()
         const page = await read(account, shared, position)
         for (const event of page.events)

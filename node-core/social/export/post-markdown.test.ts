@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { fromMarkdown } from 'mdast-util-from-markdown'
 import { gfmFromMarkdown } from 'mdast-util-gfm'
 import { gfm } from 'micromark-extension-gfm'
@@ -136,8 +136,8 @@ const hostile = fc.string({
   maxLength: 12,
 })
 
-it('keeps any title as text', () => {
-  fc.assert(
+it('keeps any title as text', async () => {
+  await fc.assert(
     fc.property(hostile, (text) => {
       const title = `A${text}Z`
       expect(treeOf(write({ title })).children[0]).toMatchObject({
@@ -149,9 +149,9 @@ it('keeps any title as text', () => {
   )
 })
 
-it('lets no text add a heading to the file or close its quotation', () => {
+it('lets no text add a heading to the file or close its quotation', async () => {
   const kinds = ['prose', 'code', 'reasoning', 'tool-result', 'artifact']
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, hostile, (one, other) => {
       const units = kinds.map((kind) => unit('assistant', other, { kind, code: other, name: one, first: false }))
       const thread = [reply('a', `Bo${one}`, one + other, { passage: { unit: 0, text: other }, warning: one })]

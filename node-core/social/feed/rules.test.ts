@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
 import { mergePages, type PageSource } from './merge-pages.ts'
@@ -16,7 +16,7 @@ it('paginates two merged feeds newest first, returning every item exactly once e
     }
   const times = fc.array(fc.nat(5))
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.tuple(times, times),
       fc.integer({ min: 1, max: 6 }),
       fc.integer({ min: 1, max: 6 }),
@@ -53,9 +53,9 @@ it('extracts @mentions from a post, but not from e-mail addresses or profile URL
   expect([true, false].map((isPublic) => mentionsHandle('@bob', 'bob@a.example', isPublic))).toEqual([false, true])
 })
 
-it('extracts at most 20 hashtags and 20 mentions from any text, without duplicates', () => {
+it('extracts at most 20 hashtags and 20 mentions from any text, without duplicates', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'#@`.:aÉ1\ud800', ' #', ' @'), maxLength: 2000, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) =>
       [hashtagsIn(given), mentionsIn(given)].every((found) => found.length <= 20 && new Set(found).size === found.length),
     ),

@@ -72,7 +72,7 @@ export function createHistory(deps: MessagesDeps) {
   /** Up to about `limit` of a group's newest messages whose order is above `after`. */
   async function laterThan(reader: RecordReader, group: string, after: number, limit: number): Promise<StoredMessage[]> {
     const found: StoredMessage[] = []
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const { items, next } = await reader.list(messageRecords, { group, cursor, limit: cursor ? 50 : 1 })
       const later = items.map(({ value }) => value).filter((message) => orderOf(message) > after)
       found.push(...later)

@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { includes, lacking, MAX_RANGES, type Numbers, numbers, union } from './numbers.ts'
 
 const SERIES = 'aaaaaaaaaa'
 const stored = (some: readonly number[]): Numbers => some.reduce<Numbers>((all, n) => union(all, [[SERIES, [[n, n]]]]), [])
 
-it('lacks exactly the numbers that were not stored, in whatever order and however often the others arrived', () => {
-  fc.assert(
+it('lacks exactly the numbers that were not stored, in whatever order and however often the others arrived', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 80 }), fc.nat(70), (arrived, last) => {
       const all = numbers.parse(stored(arrived))
       const descending = Array.from({ length: last }, (_, n) => last - n)

@@ -110,7 +110,7 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'shared
     const { parameters, headOf } = rowsOf(account, scope)
     const tree = createTree()
     const sql = `SELECT name, head FROM ledger WHERE account = ? AND scope = ? AND name > ? ORDER BY name LIMIT ${ROWS_PER_STEP}`
-    for (let after: Uint8Array | undefined = Uint8Array.of(0); after; ) {
+    for (let after: Uint8Array | undefined = Uint8Array.of(0); after;) {
       const rows: Row[] = await reader.all<Row>(sql, [...parameters, after])
       for (const row of rows) tree.put(headOf(row))
       after = rows[ROWS_PER_STEP - 1]?.name

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { textOf } from '../../contract/social/post.ts'
 import { passagesOf, SEPARATOR, searchable } from './passages.ts'
@@ -11,8 +11,8 @@ const unit = fc.record({
   text,
 })
 
-it('gives each passage its place in the post’s whole text', () => {
-  fc.assert(
+it('gives each passage its place in the post’s whole text', async () => {
+  await fc.assert(
     fc.property(fc.record({ title: text, comment: text, units: fc.array(unit) }), (content) => {
       const [whole, passages] = [textOf({ ...content, attachments: [] }), passagesOf(content)]
       expect(passages.map((one) => one.text).join(SEPARATOR)).toBe(whole)

@@ -137,7 +137,7 @@ export function createRows<Head extends { id: string }>(
       await writer.execute([{ sql, parameters: [accountOf(account).id, row] }])
     },
     async *load(account) {
-      for (let after: RowKey[] | undefined; ; ) {
+      for (let after: RowKey[] | undefined; ;) {
         const rows = await reader.all<{ key: RowKey; sort: number; terms: Uint8Array }>(
           `SELECT ${key} AS key, sort, terms FROM ${table}_text WHERE account = ? AND collection = ? AND terms IS NOT NULL
            ${after ? `AND (sort, ${key}) < (?, ?)` : ''} ORDER BY sort DESC, ${key} DESC LIMIT ${ROWS_PER_LOAD}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Plan, planFanOut, type Situation } from './fan-out-plan.ts'
 import { type Recipient, rightsOf } from './recipients.ts'
@@ -15,8 +15,8 @@ const step = fc.record({
 })
 
 /** Plans each step from what the one before left, and calls `check` with every plan. */
-function forEveryPlan(check: (plan: Plan, situation: Situation, copies: Map<string, string>) => void): void {
-  fc.assert(
+async function forEveryPlan(check: (plan: Plan, situation: Situation, copies: Map<string, string>) => void): Promise<void> {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 6 }), (steps) => {
       let before: Situation['before'] = { edition: '', isPublic: false, revision: 0 }
       let sent = new Map<string, string>()

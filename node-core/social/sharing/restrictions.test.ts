@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { headingMarkdown, headingUnit } from '../../contract/social/parts.ts'
 import { commonContents } from './common-contents.ts'
@@ -9,8 +9,8 @@ const flag = fc.option(fc.boolean(), { nil: undefined })
 const source = fc.record({ redact: some, keep: some, omit: some, include: some, attachments: flag, hidePersonal: flag })
 const options = { seed: 1, numRuns: 200 }
 
-it('unites what two versions hide, and keeps only what both kept', () => {
-  fc.assert(
+it('unites what two versions hide, and keeps only what both kept', async () => {
+  await fc.assert(
     fc.property(source, source, (own, other) => {
       const merged = unitedSource(own as never, { source: other, texts: [], selects: true } as never)
       for (const one of [own, other]) {
@@ -26,10 +26,10 @@ it('unites what two versions hide, and keeps only what both kept', () => {
   )
 })
 
-it('keeps a heading’s text only if both versions have it', () => {
+it('keeps a heading’s text only if both versions have it', async () => {
   const texts = fc.subarray(['a', 'b', 'c'])
   const headed = (some: string[]) => ({ headings: some.map((text) => ({ items: [text], text })) })
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (own, other) => {
       const { headings } = unitedSource(headed(own) as never, { source: headed(other), texts: [], selects: true } as never)
       expect(headings).toEqual(own.map((text) => ({ items: [text], text: other.includes(text) ? text : '' })))
@@ -64,7 +64,7 @@ it('takes only the texts that the other version changed', () => {
   expect(unitedSource(own, other as never)).toEqual({ title: 'Theirs', comment: 'Own' })
 })
 
-it('keeps exactly the units and files that both versions have', () => {
+it('keeps exactly the units and files that both versions have', async () => {
   const numbers = fc.subarray([0, 1, 2, 3, 4, 5, 6, 7])
   /** Every third unit is a file. */
   function contentsOf(kept: number[]) {
@@ -80,7 +80,7 @@ it('keeps exactly the units and files that both versions have', () => {
       files: files.map((n) => Uint8Array.of(n)),
     } as never
   }
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, numbers, (own, other) => {
       expect(commonContents(contentsOf(own), contentsOf(other))).toEqual(contentsOf(own.filter((n) => other.includes(n))))
     }),

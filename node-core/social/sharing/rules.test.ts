@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Did } from '../../contract/ids.ts'
 import { type Action, actions, circleRoles, type Permissions, type Policy } from '../../contract/social/policy.ts'
@@ -130,9 +130,9 @@ it('merges two different consent rules to “unanimous”', () => {
   expect([mergeRules('author', 'author'), mergeRules('author', 'majority')]).toEqual(['author', 'unanimous'])
 })
 
-it('a policy merged from two sharing policies allows an action only if both of them allow it', () => {
+it('a policy merged from two sharing policies allows an action only if both of them allow it', async () => {
   let granted = 0
-  fc.assert(
+  await fc.assert(
     fc.property(policy, policy, viewer, fc.nat(6), fc.nat(3), (a, b, who, now, views) =>
       actions.every((action) => {
         const allows = (one: Policy) => decide({ policy: one, stage: 'published', now, views }, who, action).allowed
@@ -146,8 +146,8 @@ it('a policy merged from two sharing policies allows an action only if both of t
   expect(granted).toBeGreaterThan(200)
 })
 
-it('merges three sharing policies to the same result in any order', () => {
-  fc.assert(
+it('merges three sharing policies to the same result in any order', async () => {
+  await fc.assert(
     fc.property(policy, policy, policy, (a, b, c) => {
       expect([a, b, c].reduce(mergePolicies)).toEqual([c, a, b, a].reduce(mergePolicies))
     }),

@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { MAX_SPLICES, type PostUnit, type UnitEdits } from '../../contract/social/post.ts'
 import { indexNow, withEdit } from './unit-edits.ts'
 
 const unitsOf = (numbers: number[]): PostUnit[] => numbers.map((n) => ({ role: 'user', kind: 'prose', text: `${n}.` }))
 
-it('finds every unit that edits kept, and none that they removed', () => {
+it('finds every unit that edits kept, and none that they removed', async () => {
   const splice = fc.tuple(fc.nat(12), fc.nat(3), fc.nat(3))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(splice, { maxLength: 3 }), { maxLength: 5 }), (steps) => {
       let next = 0
       const fresh = (length: number) => Array.from({ length }, () => next++)

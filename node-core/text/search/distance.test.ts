@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Distances, distance } from './distance.ts'
 
@@ -21,8 +21,8 @@ const codes = (word: readonly string[]) => word.map((letter) => letter.charCodeA
 const anyWord = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 9, size: 'max' })
 
 describe('the edit distance of two words', () => {
-  it('matches a naive implementation when within a given limit, and is the limit plus one when beyond the limit', () => {
-    fc.assert(
+  it('matches a naive implementation when within a given limit, and is the limit plus one when beyond the limit', async () => {
+    await fc.assert(
       fc.property(anyWord, anyWord, fc.integer({ min: 1, max: 3 }), (a, b, limit) => {
         expect(distance(codes(a), a.length, codes(b), b.length, limit)).toBe(Math.min(limit + 1, plainDistance(a, b)))
       }),
@@ -30,8 +30,8 @@ describe('the edit distance of two words', () => {
     )
   })
 
-  it('is the same whether computed from scratch or by reusing the work for a prefix shared with an earlier word', () => {
-    fc.assert(
+  it('is the same whether computed from scratch or by reusing the work for a prefix shared with an earlier word', async () => {
+    await fc.assert(
       fc.property(anyWord, fc.array(anyWord, { maxLength: 40 }), fc.integer({ min: 1, max: 3 }), (word, others, limit) => {
         const distances = new Distances(codes(word), limit)
         let before: number[] = []

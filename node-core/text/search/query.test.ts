@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseQuery } from './query.ts'
 
@@ -56,8 +56,8 @@ describe('query parsing', () => {
     expect(parseQuery('"🔥 done"').required).toEqual([phrase('🔥', 'done')])
   })
 
-  it('never throws or yields an empty term for arbitrary input, and keeps at most 32 required terms', () => {
-    fc.assert(
+  it('never throws or yields an empty term for arbitrary input, and keeps at most 32 required terms', async () => {
+    await fc.assert(
       fc.property(
         fc.string({
           unit: fc.oneof(fc.constantFrom(...'"“”«»-* \n'), fc.string({ unit: 'binary', minLength: 1, maxLength: 1 })),

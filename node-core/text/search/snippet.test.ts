@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { arbitraries } from '../../library/search/index.fixture.ts'
 import { parseQuery } from './query.ts'
@@ -56,8 +56,8 @@ describe('a search result snippet', () => {
     expect(shown('x'.repeat(500), 'none', 60)).toBe('x'.repeat(60))
   })
 
-  it('is a substring of the searched text, within the length limit and with non-overlapping highlights, for any query', () => {
-    fc.assert(
+  it('is a substring of the searched text, within the length limit and with non-overlapping highlights, for any query', async () => {
+    await fc.assert(
       fc.property(anyText, anyQuery, fc.integer({ min: 1, max: 80 }), (text, query, length) => {
         const found = snippet(text, parseQuery(query, { lastIsPrefix: true }), { length })
         expect(found.text.length).toBeLessThanOrEqual(length)

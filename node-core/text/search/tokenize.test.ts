@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Tokenizer, termBytes, termHash } from './tokenize.ts'
 
@@ -98,14 +98,14 @@ describe('tokenizing text for search', () => {
     }
   })
 
-  it('yields only non-empty terms, with no gaps in their position numbers, for any input text', () => {
+  it('yields only non-empty terms, with no gaps in their position numbers, for any input text', async () => {
     const anyText = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       fc.string({ unit: 'grapheme', maxLength: 200 }),
       fc.string({ unit: fc.constantFrom(...'🔥👩🏽\u200d💻🇩❤\ufe0f\u{e0067} a') }),
       fc.string({ unit: fc.constantFrom(...'aB\u0301が\u3099한ᄒ가ᅡ東 -_1ß') }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(anyText, (text) => {
         let position = 0
         for (const token of tokens(text)) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { replacementLines, totalChanges } from './changes.ts'
 import { changesIn, failedCommands, pairResults, stepOf, tallyOf } from './steps.ts'
@@ -40,10 +40,10 @@ it.each([
   expect(stepOf(call(name, data))).toMatchObject(step),
 )
 
-it('never throws when it formats a tool call, for any tool and input', () => {
+it('never throws when it formats a tool call, for any tool and input', async () => {
   const names = fc.constantFrom('Edit', 'apply_patch', 'shell', 'Read', 'TodoWrite', 'Task', 'Delete')
   const input = fc.dictionary(fc.constantFrom('path', 'edits', 'command', 'todos', 'paths', 'patch', 'prompt'), fc.jsonValue())
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.oneof(input, fc.jsonValue()), (name, data) => void expect(stepOf(call(name, data)).kind).toBeTruthy()),
   )
 })

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compareVersions } from '../../contract/versions.ts'
 import { type Installation, offerOf, type Release, releaseKey, releaseText, signedPrefix } from './release.ts'
@@ -79,8 +79,8 @@ describe('an update’s release manifest', () => {
     expect(() => of({ html: '<b>' })).toThrow(refused)
   })
 
-  it('is refused as “untrusted” when it is random text or JSON', () => {
-    fc.assert(
+  it('is refused as “untrusted” when it is random text or JSON', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

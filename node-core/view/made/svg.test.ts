@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { JSDOM } from 'jsdom'
 import { expect, it } from 'vitest'
 import { svgImage } from './svg.ts'
@@ -63,7 +63,7 @@ it.each([
   expect(svgImage(source)).toBeUndefined()
 })
 
-it('writes valid XML for any mixture of markup', () => {
+it('writes valid XML for any mixture of markup', async () => {
   const pieces = [
     '<g>',
     '</g>',
@@ -79,7 +79,7 @@ it('writes valid XML for any mixture of markup', () => {
     '<a x:y=1 1=2>',
     '\ud800',
   ]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string())), (parts) => {
       const markup = markupOf(svg(`<rect/>${parts.join('')}`))
       return markup === '' || isXml(markup)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Nodes } from 'mdast'
 import { describe, expect, it } from 'vitest'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
@@ -109,15 +109,15 @@ describe('the text that the parser gets', () => {
   )
   const text = fc.array(piece, { maxLength: 40 }).map((pieces) => pieces.join(''))
 
-  it('has the length of the source, so that positions hold', () => {
-    fc.assert(
+  it('has the length of the source, so that positions hold', async () => {
+    await fc.assert(
       fc.property(text, (one) => mask(one).text.length === one.length),
       { seed: 1, numRuns: 1000 },
     )
   })
 
-  it('leaves no mask in the tree', () => {
-    fc.assert(
+  it('leaves no mask in the tree', async () => {
+    await fc.assert(
       fc.property(text, (one) => !/[\ufdd2-\ufdef]/.test(outline(parseMarkdown(one) ?? { type: 'text', value: '\ufdd2' }))),
       { seed: 1, numRuns: 1000 },
     )

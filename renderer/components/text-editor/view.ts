@@ -97,7 +97,7 @@ const directions = ViewPlugin.fromClass(
 function linesOf({ visibleRanges, state: { doc } }: EditorView): DecorationSet {
   const builder = new RangeSetBuilder<Decoration>()
   for (const { from, to } of visibleRanges)
-    for (let at = from; at <= to; ) {
+    for (let at = from; at <= to;) {
       const { from: start, to: end } = doc.lineAt(at)
       builder.add(start, start, line)
       at = end + 1

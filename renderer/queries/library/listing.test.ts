@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ConversationId, Cursor } from '../../../node-core/contract/ids.ts'
 import { appended, edited, type Listing, merged, newListing, overlaps, type Page, pageAround, type Summary } from './listing.ts'
@@ -34,8 +34,8 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
 describe('a paginated conversation list', () => {
-  it('matches the node’s order after all pages are refetched, when conversations were updated or deleted', () => {
-    fc.assert(
+  it('matches the node’s order after all pages are refetched, when conversations were updated or deleted', async () => {
+    await fc.assert(
       fc.property(
         // Distinct times, so that the order is unambiguous.
         fc.uniqueArray(fc.nat(1000), { minLength: 1, maxLength: 40 }),
@@ -61,7 +61,7 @@ describe('a paginated conversation list', () => {
 
           // every page loaded again, from the first on
           let whole = top
-          for (let from = page.items.length, next = page.next; next; ) {
+          for (let from = page.items.length, next = page.next; next;) {
             const more = present(next, limit)
             whole = from < whole.items.length ? merged(whole, more, from, 'updated') : appended({ ...whole, next }, more)
             from += more.items.length

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
 import { fileName } from '../../components/format/file-name.ts'
@@ -19,8 +19,8 @@ const chosen = (message: string, number: number, text: string, index: number, mo
 })
 
 describe('selected parts of messages, copied as Markdown', () => {
-  it('are joined in conversation order, with nothing between them, when they are adjacent in one message', () => {
-    fc.assert(
+  it('are joined in conversation order, with nothing between them, when they are adjacent in one message', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))
         const whole = texts.join('').replace(/[\r\n]+$/, '')
@@ -45,10 +45,10 @@ describe('selected parts of messages, copied as Markdown', () => {
   })
 })
 
-it('derives a file name from a conversation title, without characters such as / and : that file systems forbid', () => {
+it('derives a file name from a conversation title, without characters such as / and : that file systems forbid', async () => {
   expect(fileName('What is a/b: “c”?', 'md')).toBe('What is a b “c”.md')
   expect(fileName('..', 'zip')).toBe('conversation.zip')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (title) => {
       expect(fileName(title, 'md')).toMatch(/^[^<>:"/\\|?*\n]{1,80}\.md$/)
     }),

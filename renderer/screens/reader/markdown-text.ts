@@ -30,7 +30,7 @@ export const titleLine = (title: string): string => `# ${escapeMarkdown(title.re
 export function documentOf(title: string, chosen: readonly SelectedUnit[], speaker: (unit: Unit) => string): string {
   const sorted = [...chosen].sort((a, b) => a.index - b.index)
   const parts = [titleLine(title)]
-  for (let at = 0; at < sorted.length; ) {
+  for (let at = 0; at < sorted.length;) {
     const first = sorted[at] as SelectedUnit
     let end = at
     while (sorted[end]?.unit.message === first.unit.message) end++

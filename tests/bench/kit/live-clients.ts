@@ -120,7 +120,7 @@ export async function run(protocol: Protocol, updates: readonly Uint8Array[], re
     })
   const messages = updates.map((update) => protocol.change(update))
   const started = performance.now()
-  for (let sent = 0; ; ) {
+  for (let sent = 0; ;) {
     const slowest = Math.min(...seen)
     if (slowest === updates.length) break
     for (const end = Math.min(messages.length, slowest + window); sent < end; sent++) writer.send(messages[sent] ?? '')

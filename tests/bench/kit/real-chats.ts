@@ -8,7 +8,7 @@ import { type TestStore, testStore } from '../../kit/store/store.ts'
 /** What a share holds by default. */
 async function chatOf(store: TestStore, conversation: string, title: string): Promise<Field[]> {
   const units = []
-  for (let cursor: string | null | undefined; cursor !== null; ) {
+  for (let cursor: string | null | undefined; cursor !== null;) {
     const page = await store.call('conversations.units', { conversation, cursor, limit: 200 })
     units.push(...page.items)
     cursor = page.next
@@ -31,7 +31,7 @@ export async function realChats(folder: string): Promise<Field[][]> {
   await using store = await testStore()
   await importInto(store, folder)
   const chats: Field[][] = []
-  for (let cursor: string | null | undefined; cursor !== null; ) {
+  for (let cursor: string | null | undefined; cursor !== null;) {
     const page = await store.call('conversations.list', { cursor, limit: 200 })
     for (const { id, title } of page.items) chats.push(await chatOf(store, id, title ?? ''))
     cursor = page.next

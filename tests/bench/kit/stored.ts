@@ -60,7 +60,7 @@ async function holds(folder: string, { messages, conversations }: GeneratedExpor
 /** Waits until the node has merged its index: until it has used next to no processor time for three seconds. */
 export async function quiet(node: Pick<Served, 'pid'>): Promise<void> {
   let before = processorTime(node.pid)
-  for (let still = 0; still < 3; ) {
+  for (let still = 0; still < 3;) {
     await setTimeout(1000)
     const now = processorTime(node.pid)
     still = now - before < 0.05 ? still + 1 : 0

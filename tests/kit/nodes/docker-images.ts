@@ -24,12 +24,12 @@ const tagOf = (parts: (string | Buffer)[]): string =>
     .slice(0, 16)
 const has = async (docker: Docker, image: string): Promise<boolean> => (await docker('images', '--quiet', image)) !== ''
 
-/** The files of a minimal Debian. They are kept between runs, because they take minutes to make. */
+/** The files of a minimal Debian that can run Node. They are kept between runs, because they take minutes to make. */
 export async function debianBase(): Promise<string> {
-  const base = join(keptFolder('vivim-image-base'), 'bookworm')
+  const base = join(keptFolder('vivim-image-base'), 'bookworm-node26')
   if (!existsSync(base)) {
     rmSync(`${base}.part`, { recursive: true, force: true })
-    await run(programPath('debootstrap'), ['--variant=minbase', 'bookworm', `${base}.part`])
+    await run(programPath('debootstrap'), ['--variant=minbase', '--include=libatomic1', 'bookworm', `${base}.part`])
     renameSync(`${base}.part`, base)
   }
   return base

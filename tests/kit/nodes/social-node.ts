@@ -164,7 +164,7 @@ export async function socialNode({
 export async function settled(...nodes: SocialNode[]): Promise<void> {
   const deadline = performance.now() + 25_000
   // One node's work can wake another that was idle, so two rounds must find nothing.
-  for (let quiet = 0; quiet < 2; ) {
+  for (let quiet = 0; quiet < 2;) {
     await Promise.all(nodes.map(({ node }) => node.idle()))
     const all = await Promise.all(
       nodes.flatMap((one) => one.node.accounts.map((did) => one.client(did).call('delivery.status', {}))),

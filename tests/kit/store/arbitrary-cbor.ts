@@ -1,5 +1,5 @@
 /** Arbitraries for the DAG-CBOR property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const anyText = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 80 }),

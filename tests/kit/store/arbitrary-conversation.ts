@@ -1,5 +1,5 @@
 /** Any conversation, for property tests: branches, every kind of part, files, odd strings. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Conversation, type Message, type Part, roles, sources } from '../../../node-core/contract/content.ts'
 
 const words = fc.string({ unit: 'grapheme', maxLength: 24 })

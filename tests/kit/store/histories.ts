@@ -1,5 +1,5 @@
 /** Random histories of a library, and a model of their expected result. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Conversation, Part } from '../../../node-core/contract/content.ts'
 
 /** One export's version of one conversation. */

@@ -47,7 +47,7 @@ export async function dumpShown(store: TestStore) {
     })
   }
   const listed = []
-  for (let cursor: Cursor | null | undefined; cursor !== null; ) {
+  for (let cursor: Cursor | null | undefined; cursor !== null;) {
     const page: Awaited<ReturnType<typeof list>> = await list(store, cursor)
     listed.push(...page.items)
     cursor = page.next

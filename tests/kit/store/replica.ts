@@ -32,7 +32,7 @@ export interface Original {
 export async function eventsOf(store: Original, clock: Record<string, number> = {}) {
   const events = []
   const known = { ...clock }
-  for (let floor = 0; ; ) {
+  for (let floor = 0; ;) {
     const held = await readLogSnapshot(store.reader, store.account.id)
     const page = await readMissingEvents(store.reader, { id: store.account.id, sealer: store.keys.sealer }, held, known, floor)
     events.push(...page.events)

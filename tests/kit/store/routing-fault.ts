@@ -13,7 +13,7 @@ export interface Placement {
 function queriesOf(sql: string): string[] {
   const queries: string[] = []
   let rest = `(${sql.replaceAll(/'[^']*'/g, "''").replaceAll('CAST(account AS BIGINT)', 'account')})`
-  for (let before = ''; before !== rest; ) {
+  for (let before = ''; before !== rest;) {
     before = rest
     rest = rest.replaceAll(/(AND (?:NOT )?EXISTS )?\(([^()]*)\)/g, (_, exists: string | undefined, inner: string) => {
       if (exists || !/^ ?(SELECT|INSERT|UPDATE|DELETE|WITH)\b/.test(inner))

@@ -139,7 +139,7 @@ export function startComputerWorld(
         const { reader, keysOf, accountOf } = node.context
         const { id } = accountOf(did)
         const held = await readLogSnapshot(reader, id)
-        for (let position = 0; position < held.position; ) {
+        for (let position = 0; position < held.position;) {
           const page = await readMissingEvents(reader, { id, sealer: keysOf(id).sealer }, held, {}, position)
           await writer.accept(account.id, page.events, 'none')
           position = page.position

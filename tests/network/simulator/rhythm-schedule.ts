@@ -194,7 +194,7 @@ export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number)
       await world.visit(newcomer, async () => {
         const accepting = newcomer.call('invites.accept', { text: link })
         // The call waits for a reply for some seconds of simulated time.
-        for (let isDone = false; !isDone; )
+        for (let isDone = false; !isDone;)
           isDone = await Promise.race([accepting.then(() => true), world.wait(1000).then(() => false)])
       })
     }

@@ -114,7 +114,7 @@ export function createThief(mails: readonly Mail[]) {
       const add = (key: Uint8Array): void => void keys.set(hintOf(x25519Of(key).publicKey), key)
       periodKeys.forEach(add)
       const opened = new Map<Recorded, Opened>()
-      for (let before = -1; before !== keys.size; ) {
+      for (let before = -1; before !== keys.size;) {
         before = keys.size
         for (const one of recorded.filter((each) => !opened.has(each))) {
           const key = keys.get(hintOf(one.bytes))

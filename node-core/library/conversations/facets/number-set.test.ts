@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { NumberSet } from './number-set.ts'
 
@@ -10,8 +10,8 @@ const setOf = (list: readonly number[]): NumberSet => {
 }
 
 describe('NumberSet', () => {
-  it('matches a built-in Set after additions, deletions and unions, and iterates in ascending order', () => {
-    fc.assert(
+  it('matches a built-in Set after additions, deletions and unions, and iterates in ascending order', async () => {
+    await fc.assert(
       fc.property(numbers, numbers, numbers, (added, removed, others) => {
         const model = new Set(added)
         const set = setOf(added)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { type Conversation, MAX_TAG_LENGTH } from '../../../contract/content.ts'
@@ -85,8 +85,8 @@ describe('a tag', () => {
     expect(await listed('BREAD')).toEqual([b])
   })
 
-  it('appears once in a deduplicated tag list when several names differ only in letter case, for random names', () => {
-    fc.assert(
+  it('appears once in a deduplicated tag list when several names differ only in letter case, for random names', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme', maxLength: 3 }), { maxLength: 8 }), (tags) => {
         const kept = distinctTags(tags)
         expect(new Set(kept.map(foldedTag)).size).toBe(kept.length)

@@ -1,6 +1,6 @@
 /** Events as they come from an owner's other devices: in whatever order, the library becomes the same. */
 import { decode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { seededRandom } from '../../../../tests/kit/clock.ts'
 import { conversationOf } from '../../../../tests/kit/store/histories.ts'
@@ -171,7 +171,7 @@ describe('import, edit, tag, note and delete events from the user’s other devi
   it('produce the same conversations, tags and notes whatever their order of arrival', async () => {
     const histories = fc.array(step, { minLength: 2, maxLength: 9 })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         histories.chain((steps) => {
           const order = steps.map((_, n) => n)
           return fc.tuple(fc.constant(steps), fc.shuffledSubarray(order, { minLength: order.length, maxLength: order.length }))

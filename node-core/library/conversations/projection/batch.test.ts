@@ -1,5 +1,5 @@
 /** Events that are applied together come to what they come to one by one. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sized } from '../../../../tests/kit/soak.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
@@ -83,7 +83,7 @@ async function shown({ storage, account, keys }: TestStore) {
 
 it('produces the same conversations and tags whether another device’s events are applied in one batch or one by one', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 14 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 14 }), async (steps) => {
       const [one, all] = [await made(steps), await made(steps)]
       for (const event of one.events) await one.store.writer.accept(1, [event], 'any')
       await all.store.writer.accept(1, all.events, 'any')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   conversationOf,
@@ -111,7 +111,7 @@ const parameters = (numRuns: number) => ({
 describe('the conversation library after any sequence of imports, edits and deletions', () => {
   it('shows each conversation’s values from the newest export whose import was not undone, unless the user edited them', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, async (steps) => {
+      fc.property(histories, async (steps) => {
         const { store, model, picture } = await play(steps)
         for (const key of [0, 1, 2]) {
           const id = store.idOf({ source: 'chatgpt', key: `c${key}` })
@@ -153,7 +153,7 @@ describe('the conversation library after any sequence of imports, edits and dele
 
   it('has the same rows and search results after it is rebuilt from the event log', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, async (steps) => {
+      fc.property(histories, async (steps) => {
         const { store } = await play(steps)
         const before = { rows: await dumpRows(store), shown: await dumpShown(store), found: await dumpFound(store, vocabulary) }
         await store.rebuild()

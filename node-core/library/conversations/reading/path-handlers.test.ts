@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { conversations } from '../../../contract/api/library/conversations.ts'
@@ -78,7 +78,7 @@ describe('a page of a conversation’s content blocks', () => {
       .map((lines) => lines.join('\n\n'))
     const parts = fc.array(text, { maxLength: 3 })
     await fc.assert(
-      fc.asyncProperty(fc.array(parts, { maxLength: 12 }), fc.nat({ max: 30 }), async (messages, at) => {
+      fc.property(fc.array(parts, { maxLength: 12 }), fc.nat({ max: 30 }), async (messages, at) => {
         const { store, id } = await filled(
           chain(
             messages.map((texts, n) =>
@@ -140,7 +140,7 @@ describe('a conversation’s outline', () => {
     expect(await headings(nodes[1]?.id)).toEqual(['Why?', 'One'])
   })
 
-  it('includes every heading in the conversation’s content (property)', () => {
+  it('includes every heading in the conversation’s content (property)', async () => {
     const line = fc.constantFrom(
       '#',
       '# a',
@@ -158,7 +158,7 @@ describe('a conversation’s outline', () => {
       '\u2028# c',
       '$$',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 12 }), fc.constantFrom('\n', '\r\n', '\r'), (lines, end) => {
         const message = makeMessage('m', 'assistant', lines.join(end))
         const found = entriesOf(message)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { encode } from '../../../log/encoding/dag-cbor.ts'
 import { decode } from '../../../log/encoding/dag-cbor-read.ts'
@@ -6,8 +6,8 @@ import { StoredMessages } from './stored-messages.ts'
 
 const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])
 
-it('decodes the same stored message whether it is read alone by index or as part of the conversation’s whole list', () => {
-  fc.assert(
+it('decodes the same stored message whether it is read alone by index or as part of the conversation’s whole list', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue(), { maxLength: 30, size: 'max' }), fc.jsonValue(), (values, extra) => {
       const messages = [...values, 'x'.repeat(70_000), 2 ** 40, new Uint8Array(300)]
       const stored = new StoredMessages(chunkOf({ extra: { messages: extra }, orders: [], messages }))

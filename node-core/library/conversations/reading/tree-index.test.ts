@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { activeLeaf, byIdOf, childrenOf, newestLeaf, pathTo } from '../../../contract/library/tree.ts'
 import { encodeTree, type TreeEntry } from '../store/tree-block.ts'
@@ -44,8 +44,8 @@ const trees = fc
   )
   .map((all) => all.map((fields, n) => entryOf(n, fields)))
 
-it('a conversation’s tree index returns the same paths, children and leaf messages as a plain traversal, for random trees', () => {
-  fc.assert(
+it('a conversation’s tree index returns the same paths, children and leaf messages as a plain traversal, for random trees', async () => {
+  await fc.assert(
     fc.property(trees, fc.option(fc.nat(12).map(idOf), { nil: undefined, freq: 2 }), (stored, current) => {
       const index = indexOf(stored, current)
       const entries = inOrder(stored)

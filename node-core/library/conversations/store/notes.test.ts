@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
@@ -16,8 +16,8 @@ const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, tran
 const together = (updates: readonly Uint8Array[]): Uint8Array => updates.reduce((a, b) => mergeUpdates(a, b))
 
 describe('a note written once', () => {
-  it('returns exactly the text that was written', () => {
-    fc.assert(
+  it('returns exactly the text that was written', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.nat(0xffff_ffff), (text, client) => {
         const [update] = rewrite(undefined, text, client)
         // A lone surrogate is replaced.
@@ -32,8 +32,8 @@ describe('a note edited concurrently by two writers', () => {
   const edit = { becomes: fc.boolean(), before: fc.boolean(), behind: fc.boolean() }
   const edits = fc.array(fc.record({ who: fc.constantFrom('ann', 'ben'), ...edit }), { minLength: 1, maxLength: 12 })
 
-  it('contains both writers’ changes after the merge, with every word intact', () => {
-    fc.assert(
+  it('contains both writers’ changes after the merge, with every word intact', async () => {
+    await fc.assert(
       fc.property(edits, (words) => {
         const textOf = (...who: string[]): string =>
           words
@@ -64,8 +64,8 @@ describe('a note edited concurrently by two writers', () => {
 })
 
 describe('a long note', () => {
-  it('is split into Yjs updates of under 250 KB each, and reads back unchanged', () => {
-    fc.assert(
+  it('is split into Yjs updates of under 250 KB each, and reads back unchanged', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'é', '語', '👩‍💻', '\ud83d\udd25'), { minLength: 1, maxLength: 5 }),
         fc.integer({ min: 0, max: 3 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { blocksOf } from './markdown.ts'
 
@@ -146,7 +146,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('> a\nlazy\n> ```\n> x\n> ```\n\n> b\n# c')).toEqual(['quote', 'quote', 'heading'])
   })
 
-  it('covers any text with contiguous blocks, and returns the same blocks on a second call', () => {
+  it('covers any text with contiguous blocks, and returns the same blocks on a second call', async () => {
     const piece = fc.constantFrom(
       '```',
       '~~~',
@@ -188,7 +188,7 @@ describe('splitting Markdown into blocks', () => {
       '\u2028',
     )
     const text = fc.array(piece, { maxLength: 60 }).map((pieces) => pieces.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(text, (any) => {
         const blocks = blocksOf(any)
         expect(blocks[0]?.start).toBe(0)

@@ -140,7 +140,7 @@ class Scanner {
   #indented(first: Line): ScannedBlock {
     const text = this.#text
     let end = first.end
-    for (let at = end; at < text.length; ) {
+    for (let at = end; at < text.length;) {
       const line = readLine(text, at)
       if (!isBlank(line) && line.indent < 4) break
       at = line.end
@@ -173,7 +173,7 @@ class Scanner {
     let fence = fenceAt(text, first, item.content)
     let end = first.end
     let blank = false
-    for (let at = end; at < text.length; ) {
+    for (let at = end; at < text.length;) {
       const line = readLine(text, at)
       at = line.end
       if (isBlank(line)) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json, Message, Part } from '../../../contract/content.ts'
 import { countUnits, searchTextOf, textOf, unitsOf } from './units.ts'
@@ -42,11 +42,11 @@ describe('splitting a message into content blocks (unitsOf)', () => {
     expect(unitsOf(message())).toEqual([])
   })
 
-  it('returns consecutively numbered blocks whose texts join to the original text', () => {
+  it('returns consecutively numbered blocks whose texts join to the original text', async () => {
     const text = fc
       .array(fc.constantFrom('a', '\n', '```', '- ', '| a |\n|-|\n', '$$', ' '), { maxLength: 30 })
       .map((all) => all.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 4 }), (texts) => {
         const parts = texts.map((one): Part => ({ type: 'text', text: one }))
         const units = unitsOf(message(...parts))

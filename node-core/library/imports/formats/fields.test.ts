@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { copyUnmapped, isBlank, micros, objects, refOf, time, unmappedFields } from './fields.ts'
 
@@ -28,8 +28,8 @@ describe('timestamp parsing', () => {
 })
 
 describe('the sub-millisecond part of a parsed timestamp', () => {
-  it('gives the exact original time when added to the parsed milliseconds, for numeric and string timestamps', () => {
-    fc.assert(
+  it('gives the exact original time when added to the parsed milliseconds, for numeric and string timestamps', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1e15, max: 4e15 }), (moment) => {
         const iso = `${new Date(Math.floor(moment / 1000)).toISOString().slice(0, -1)}${String(moment % 1000).padStart(3, '0')}Z`
         const written = [moment / 1e6, `${Math.floor(moment / 1e6)}.${String(moment % 1e6).padStart(6, '0')}`, moment, iso]

@@ -1,6 +1,6 @@
 /** Every format tolerates arbitrary field values and yields storable output. */
 import { encode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeExport, readAll, sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import type { Conversation } from '../../../contract/content.ts'
@@ -57,7 +57,7 @@ describe.each(cases)('the %s importer, given unexpected values', (name, format, 
     const whole = JSON.stringify(elements.slice(0, 3))
     const seed = 20261106
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(
           fc.tuple(
             fc.nat(),

@@ -1,6 +1,6 @@
 /** Randomly mutated exports parse without throwing and yield well-formed conversations. */
 import { encode } from '@ipld/dag-cbor'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
 import { sized } from '../../../../tests/kit/soak.ts'
@@ -71,9 +71,9 @@ describe.each(names)('the %s importer', (name) => {
       source.files.map(async (file) => ({ path: file.path, text: Buffer.from(await file.bytes(2 ** 24)).toString() })),
     )
     await fc.assert(
-      fc.asyncProperty(
-        fc.infiniteStream(fc.nat(1000)),
-        fc.infiniteStream(odd),
+      fc.property(
+        fc.iterator(fc.nat(1000), { minLength: Infinity }),
+        fc.iterator(odd, { minLength: Infinity }),
         fc.constantFrom(9, 40, 200),
         async (picks, odds, every) => {
           const pick = () => Number(picks.next().value)

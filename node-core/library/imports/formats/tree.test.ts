@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Message } from '../../../contract/content.ts'
 import { wordsOf } from '../../../contract/library/import-reasons.ts'
@@ -40,10 +40,10 @@ describe('ordering a message tree', () => {
     expect(shown([node('a', null), node('b', 'c'), node('c', 'b')])).toMatch(/cycle \(at b\)/)
     expect(shown([node('a', 'a')])).toMatch(/cycle/)
   })
-  it('returns every message exactly once and after its parent, for random trees in random order', () => {
+  it('returns every message exactly once and after its parent, for random trees in random order', async () => {
     const seed = 20261104
-    fc.assert(
-      fc.property(fc.array(fc.nat(), { maxLength: 40 }), fc.infiniteStream(fc.nat()), (parents, shuffle) => {
+    await fc.assert(
+      fc.property(fc.array(fc.nat(), { maxLength: 40 }), fc.iterator(fc.nat(), { minLength: Infinity }), (parents, shuffle) => {
         const nodes = parents.map((pick, index) =>
           node(String(index), index === 0 || pick % 7 === 0 ? null : String(pick % index)),
         )

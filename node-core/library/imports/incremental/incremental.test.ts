@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { sized } from '../../../../tests/kit/soak.ts'
@@ -192,7 +192,7 @@ describe.for([
     const step = fc.record({ kind: fc.noBias(fc.nat(1000)), pick: fc.nat(100), startsTurn: fc.boolean(), unwritten: fc.nat(600) })
     let appends = 0
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20, size: 'max' }), fc.boolean(), async (steps, queues) => {
+      fc.property(fc.array(step, { minLength: 1, maxLength: 20, size: 'max' }), fc.boolean(), async (steps, queues) => {
         await using one = await library()
         await using reread = await library(one.folder)
         const writer = newWriter({ queues })

@@ -1,5 +1,5 @@
 /** Overlapping Gemini exports store each turn once, in one thread. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { dumpRows, dumpShown } from '../../../../tests/kit/store/library-dump.ts'
@@ -116,7 +116,7 @@ it('stores each turn exactly once when overlapping Gemini exports are imported r
   const windows = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { minLength: 2, maxLength: 4 })
   const gaps = fc.array(fc.constantFrom(1, 12, 29, 31, 200), { minLength: 10, maxLength: 10 })
   await fc.assert(
-    fc.asyncProperty(gaps, windows, async (silences, given) => {
+    fc.property(gaps, windows, async (silences, given) => {
       let minute = 0
       const log = silences.map((silence) => {
         minute += silence

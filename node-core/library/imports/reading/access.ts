@@ -60,7 +60,7 @@ export async function* readChunks(
   const read = (position: number): Promise<Uint8Array> => access.read(position, Math.min(readChunkBytes, end - position), into)
   let next: Promise<Uint8Array> | undefined
   try {
-    for (let position = start; position < end; ) {
+    for (let position = start; position < end;) {
       const piece = await (next ?? read(position))
       throwIfCancelled(signal)
       if (piece.length === 0) throw importError('import-damaged', path, importReason('breaks-off', { byte: position - start }))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { collect } from './collect.ts'
 import { csvRows } from './csv.ts'
@@ -11,7 +11,7 @@ describe('csvRows', () => {
   it('returns the original rows of a generated CSV file, however its bytes are split into chunks', async () => {
     const field = fc.string({ unit: fc.constantFrom('a', '"', ',', '\n', '\r', ' ', 'é', '🙂'), maxLength: 6 })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.array(field, { minLength: 1, maxLength: 4 }), { minLength: 1, maxLength: 6 }),
         fc.constantFrom('\n', '\r\n'),
         fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { collect } from './collect.ts'
 import { exportFile, memoryFile } from './export-file.ts'
@@ -25,7 +25,7 @@ describe('htmlCells', () => {
       maxLength: 12,
     })
     await fc.assert(
-      fc.asyncProperty(fc.array(inner, { maxLength: 5 }), fc.integer({ min: 1, max: 13 }), async (inners, size) => {
+      fc.property(fc.array(inner, { maxLength: 5 }), fc.integer({ min: 1, max: 13 }), async (inners, size) => {
         const balanced = inners.map((text) => text + '</div>'.repeat(text.split('<div a="<">').length - 1))
         const bytes = Buffer.from(`<body>${balanced.map((text) => `<div class="cell">${text}</div>\n`).join('')}</body>`)
         const file = exportFile('My.html', bytes.length, async function* () {

@@ -1,5 +1,5 @@
 import { fail } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../contract/content.ts'
 import type { VivimError } from '../../../contract/errors.ts'
@@ -38,7 +38,7 @@ const spacing = fc.constantFrom(undefined, 1, '\t', '  \r\n')
 describe('jsonElements', () => {
   it('yields the same array elements as JSON.parse, however the file’s bytes are split into chunks', async () => {
     await fc.assert(
-      fc.asyncProperty(document, spacing, sizes, fc.boolean(), async (values, space, chunks, mark) => {
+      fc.property(document, spacing, sizes, fc.boolean(), async (values, space, chunks, mark) => {
         const text = JSON.stringify(values, null, space)
         const found = await read(chunked(Buffer.from((mark ? '\ufeff' : '') + text), chunks))
         expect(found).toEqual((JSON.parse(text) as Json[]).map((value, index) => ({ index, value })))
@@ -50,7 +50,7 @@ describe('jsonElements', () => {
   it('yields the elements of an array at a given nested key path, however the file’s bytes are split into chunks', async () => {
     const others = fc.dictionary(fc.string({ maxLength: 6 }), fc.jsonValue(), { maxKeys: 4 })
     await fc.assert(
-      fc.asyncProperty(others, others, document, sizes, async (before, inner, values, chunks) => {
+      fc.property(others, others, document, sizes, async (before, inner, values, chunks) => {
         const { data: _data, ...rest } = before
         const text = JSON.stringify({ ...rest, data: { ...inner, chats: values }, after: [1, '}'] })
         const found = await read(chunked(Buffer.from(text), chunks), { at: ['data', 'chats'] })
@@ -62,7 +62,7 @@ describe('jsonElements', () => {
 
   it('rejects every truncated document, naming the file and byte offset', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         document,
         fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
         sizes,

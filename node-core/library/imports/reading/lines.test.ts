@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { collect } from './collect.ts'
@@ -9,7 +9,7 @@ describe('reading a text file line by line', () => {
   it('yields every non-blank line, however the input is split into chunks', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 30 }).map((text) => text.replace(/[\r\n\0\ufeff]/g, ''))
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(line, { minLength: 1 }),
         fc.boolean(),
         fc.boolean(),

@@ -36,7 +36,7 @@ export async function* lines(
     if (!seen) assertText(file.path, chunk)
     seen = true
     line.enter(chunk)
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       if (!line.open) line.begin(from)
       const at = chunk.indexOf(newline, from)
       if (at < 0) break

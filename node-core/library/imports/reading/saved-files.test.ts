@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers'
 import { constants, gzipSync, zstdCompressSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pack } from 'tar-stream'
 import { expect, it } from 'vitest'
 import { memoryAccess } from './access.ts'
@@ -68,7 +68,7 @@ it('decompresses every frame of a multi-frame zstd file, at any input chunk size
     fc.nat(300_000).map((length) => 'a'.repeat(length)),
   )
   const frame = fc.record({ text, skippable: fc.boolean(), checksum: fc.boolean(), sized: fc.boolean() })
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(frame, { minLength: 1, maxLength: 5 }),
     fc.integer({ min: 1, max: 99 }),
     async (frames, size) => {
@@ -93,9 +93,9 @@ it.each(
   'en en-GB de fr fr-CA es pt ca it nl pl cs hr hu ro fi da sv tr el ru uk bg ar-EG he hi bn th vi id ms ja ko zh zh-TW'.split(
     ' ',
   ),
-)('parses a date and time formatted for the locale %s back to the same instant', (locale) => {
+)('parses a date and time formatted for the locale %s back to the same instant', async (locale) => {
   const format = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', timeZone: 'UTC' })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noBias(fc.integer({ min: 1.6e9, max: 1.9e9 })), (seconds) => {
       const written = `${format.format(seconds * 1000)} UTC`
       expect(parseWrittenTime(written)?.time, written).toBe(seconds * 1000)

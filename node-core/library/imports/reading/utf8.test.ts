@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { utf8Check } from './utf8.ts'
 
@@ -11,16 +11,16 @@ function checked(bytes: Uint8Array, cuts: readonly number[] = []): number | unde
 }
 
 describe('utf8Check', () => {
-  it('finds no invalid byte in valid UTF-8, however the bytes are split into chunks', () => {
-    fc.assert(
+  it('finds no invalid byte in valid UTF-8, however the bytes are split into chunks', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), fc.array(fc.nat(), { maxLength: 5 }), (text, cuts) => {
         expect(checked(Buffer.from(text), cuts)).toBeUndefined()
       }),
     )
   })
 
-  it('returns the offset of the first invalid byte, however the bytes are split into chunks', () => {
-    fc.assert(
+  it('returns the offset of the first invalid byte, however the bytes are split into chunks', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'binary', maxLength: 40 }),
         fc.string({ unit: 'binary', maxLength: 40 }),

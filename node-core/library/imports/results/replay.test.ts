@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Conversation, Json, JsonObject, Message, Part, Source } from '../../../contract/content.ts'
 import { addLibraryFiles, libraryFileOf } from '../formats/chatgpt/library.ts'
@@ -31,9 +31,9 @@ function texts(conversation: Conversation): string[] {
 }
 
 describe('Claude’s artifacts', () => {
-  it('hold only the edits of their own branch, in any tree and any order of the file', () => {
+  it('hold only the edits of their own branch, in any tree and any order of the file', async () => {
     const trees = fc.array(fc.tuple(fc.nat(), fc.nat()), { minLength: 1, maxLength: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(trees, (tree) => {
         const expected = ['$']
         const edits = tree.map(([pick, order], at) => {
@@ -123,9 +123,9 @@ describe('a file that Claude presents', () => {
     expect(parts.at(-1)).toMatchObject({ type: 'attachment', name: 'a.docx', origin: 'made' })
   })
 
-  it('is read from any command without an error', () => {
+  it('is read from any command without an error', async () => {
     const words = fc.constantFrom(...'cat cp tee cd a.md * << <<- > >> | ; && E \' " \\ $( ) # \n'.split(' '), ' ', ' ')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(words), (some) => void texts(completed('claude', [draft, bash(some.join('')), present('a.md')]))),
     )
   })

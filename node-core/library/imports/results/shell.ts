@@ -38,7 +38,7 @@ function commandsIn(script: string): Command[] {
   const commands = [command]
   const awaited: { command: Command; word: string; stripsTabs: boolean }[] = []
   let operator: string | undefined
-  for (let at = 0; at < script.length; ) {
+  for (let at = 0; at < script.length;) {
     token.lastIndex = at
     const { end, redirect, word } = token.exec(script)?.groups ?? {}
     at = token.lastIndex

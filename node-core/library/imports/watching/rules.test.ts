@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { batchOutcome, groupBySession, isCandidate, isSettled, isUnpacked, SETTLE_MS } from './rules.ts'
 
@@ -88,13 +88,13 @@ describe('the rules for automatic import from watched folders', () => {
     ])
   })
 
-  it('put every changed session file into exactly one group of files to import together', () => {
+  it('put every changed session file into exactly one group of files to import together', async () => {
     const path = fc.array(fc.constantFrom('a', 'b', 'subagents', 'agent-1', 'tool-results'), { minLength: 1, maxLength: 4 })
     const files = fc.uniqueArray(
       path.map((segments) => `${segments.join('/')}.jsonl`),
       { minLength: 1, maxLength: 12 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(files, fc.nat(), (all, n) => {
         const changed = all.filter((_, at) => (n >> at) % 2 === 1)
         const groups = groupBySession(changed, all, () => undefined)

@@ -11,9 +11,7 @@ export type FolderKind = 'sessions' | 'exports'
  * unknown, and undefined if the file could not be read.
  */
 export type Recognised =
-  | { source: string; format: string; session?: string | undefined; base?: string | undefined }
-  | null
-  | undefined
+  { source: string; format: string; session?: string | undefined; base?: string | undefined } | null | undefined
 
 /** Metadata of a file, or of an extracted export folder treated as one file. */
 export interface ScannedFile {

@@ -80,7 +80,7 @@ export async function* quickestFirst(
   const costs = new Float64Array(grouped.conversations)
   for (const part of grouped.parts) {
     const lengths: Uint8Array[] = []
-    for (let at = 0; at < part.count; ) {
+    for (let at = 0; at < part.count;) {
       const block = Math.floor(part.documents[at]! / streamBlockBytes)
       lengths[block] = await part.segment.block('lengths', block)
       at = seek(part.documents, at, part.count, (block + 1) * streamBlockBytes)

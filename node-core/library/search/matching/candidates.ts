@@ -138,7 +138,7 @@ export async function outsideDates(
   if (from === undefined && to === undefined) return undefined
   const accepts = acceptor(segment, { from, to })
   const outside = new Uint8Array(count)
-  for (let i = 0; i < count; ) {
+  for (let i = 0; i < count;) {
     const index = Math.floor(documents[i]! / documentsPerBlock)
     const block = await segment.documents(index)
     for (; i < count && documents[i]! < (index + 1) * documentsPerBlock; i++)

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TopHits } from './rank.ts'
 
 describe('selecting the top search hits', () => {
-  it('returns the same hits as sorting all of them by score, with ties ordered by document number', () => {
-    fc.assert(
+  it('returns the same hits as sorting all of them by score, with ties ordered by document number', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60, size: 'max' }),
         fc.integer({ min: 1, max: 12 }),

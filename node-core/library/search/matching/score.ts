@@ -91,7 +91,7 @@ export async function boostsOf(segment: OpenSegment, candidates: Candidates): Pr
   const columns = roleColumns.get(segment) ?? []
   roleColumns.set(segment, columns)
   const found = new Float64Array(candidates.count)
-  for (let i = 0; i < candidates.count; ) {
+  for (let i = 0; i < candidates.count;) {
     const index = Math.floor(candidates.documents[i]! / documentsPerBlock)
     if (!columns[index]) {
       const block = await segment.documents(index)
@@ -104,7 +104,7 @@ export async function boostsOf(segment: OpenSegment, candidates: Candidates): Pr
 
 async function normsOf(segment: OpenSegment, candidates: Candidates, norms: Float64Array): Promise<Float64Array> {
   const found = new Float64Array(candidates.count)
-  for (let i = 0; i < candidates.count; ) {
+  for (let i = 0; i < candidates.count;) {
     const index = Math.floor(candidates.documents[i]! / streamBlockBytes)
     i = lookUpCodes(candidates, i, await segment.block('lengths', index), index * streamBlockBytes, norms, found)
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { type MemoryStorage, openMemoryStorage } from '../../../adapters/storage-memory/storage.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
@@ -84,7 +84,7 @@ describe('a search', () => {
 
   it('returns the same ordered hits as a brute-force scan, however the index is split into segments', async () => {
     await fc.assert(
-      fc.asyncProperty(anyDocuments, anySizes, anyQuery, anyFilter, fc.boolean(), (documents, sizes, text, filter, typing) =>
+      fc.property(anyDocuments, anySizes, anyQuery, anyFilter, fc.boolean(), (documents, sizes, text, filter, typing) =>
         eachInNewStore(async () => {
           for (const part of cut(documents, sizes)) await append(storage, part)
           const query = parseQuery(text, { lastIsPrefix: typing })
@@ -99,7 +99,7 @@ describe('a search', () => {
 
   it('returns the same ordered hits page by page as in a single request', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyDocuments,
         anySizes,
         anyQuery,
@@ -139,7 +139,7 @@ describe('a search', () => {
 
   it('omits deleted documents both before and after an index merge, but finds documents that were added again', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyDocuments,
         anySizes,
         anyQuery,
@@ -170,7 +170,7 @@ describe('a search', () => {
 
   it('returns the same hits as a brute-force scan, however the index segments were merged', async () => {
     await fc.assert(
-      fc.asyncProperty(anyDocuments, anySizes, anyQuery, fc.integer({ min: 2, max: 6 }), (documents, sizes, text, smallCount) =>
+      fc.property(anyDocuments, anySizes, anyQuery, fc.integer({ min: 2, max: 6 }), (documents, sizes, text, smallCount) =>
         eachInNewStore(async () => {
           for (const part of cut(documents, sizes)) {
             await append(storage, part)

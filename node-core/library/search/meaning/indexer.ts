@@ -75,7 +75,7 @@ export function createVectorIndexer({ accounts }: ContextWith<'accounts'>, deps:
         void workPolicy.when('maintenance', signal).then(() => paused.delete(account) && resume())
         return false
       }
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         isDone = true
         for (const source of await sources())
           for (const step of (await mayContinue()) ? await source.pending(account) : []) {

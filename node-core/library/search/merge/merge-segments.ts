@@ -188,7 +188,7 @@ function mixParts(
   const order = new Uint32Array(n)
   for (let i = 0; i < n; i++) order[i] = i
   if (parts.length > 1) order.sort((a, b) => target[a]! - target[b]!)
-  for (let next = 0; next < n; ) {
+  for (let next = 0; next < n;) {
     const first = next
     const output = Math.floor(target[order[first]!]! / size)
     const writer = writers[output]!

@@ -223,7 +223,7 @@ class PendingBlocks {
     const blocks = this.#blocks
     this.#blocks = []
     this.bytes = 0
-    for (let at = 0; at < blocks.length; ) {
+    for (let at = 0; at < blocks.length;) {
       signal.throwIfAborted()
       const from = at
       for (let bytes = 0; at < blocks.length && bytes < writeBytes; at++) bytes += blocks[at]?.sealed.length ?? 0

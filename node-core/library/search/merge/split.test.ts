@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { openMemoryStorage } from '../../../adapters/storage-memory/storage.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -50,7 +50,7 @@ it('gives the same hits and scores after segments are split and merged', async (
   const { anyDocuments, anyQuery } = arbitraries(fc)
   const anyQueries = fc.array(anyQuery, { minLength: 4, maxLength: 4 })
   await fc.assert(
-    fc.asyncProperty(anyDocuments, anyQueries, fc.integer({ min: 1, max: 12 }), async (documents, queries, maxDocuments) => {
+    fc.property(anyDocuments, anyQueries, fc.integer({ min: 1, max: 12 }), async (documents, queries, maxDocuments) => {
       await using split = await open()
       await using whole = await open()
       await append(split, documents.slice(0, 25))

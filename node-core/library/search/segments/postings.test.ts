@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { collectPositions, positionSpan } from './postings.ts'
 
@@ -10,9 +10,9 @@ function placesOf(documents: Uint32Array, wanted: Uint32Array): number[] {
   return keys
 }
 
-it('returns a word’s positions only for documents that were requested and that contain the word', () => {
+it('returns a word’s positions only for documents that were requested and that contain the word', async () => {
   const some = fc.uniqueArray(fc.nat(400), { maxLength: 300, size: 'max' }).map((all) => Uint32Array.from(all).sort())
-  fc.assert(
+  await fc.assert(
     fc.property(some, some, (documents, wanted) => {
       const expected = [...wanted].flatMap((one, at) => (documents.includes(one) ? [at * positionSpan + (one % 100)] : []))
       expect(placesOf(documents, wanted)).toEqual(expected)

@@ -146,7 +146,7 @@ function writePostings(
   const { postings, positions } = writer
   let documents = 0
   let before = 0
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const document = documentOf[at]!
     const first = at
     let place = 0

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { termHash } from '../../../text/search/tokenize.ts'
 import { TermTable } from './terms.ts'
@@ -9,8 +9,8 @@ const anyTerm = fc.oneof(
 )
 
 describe('the search index’s term table', () => {
-  it('gives repeated occurrences of a term one id, counts each term’s occurrences, and sorts terms by their UTF-8 bytes', () => {
-    fc.assert(
+  it('gives repeated occurrences of a term one id, counts each term’s occurrences, and sorts terms by their UTF-8 bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(anyTerm, { maxLength: 400, size: 'max' }), (terms) => {
         const table = new TermTable()
         const ids = new Map<string, number>()

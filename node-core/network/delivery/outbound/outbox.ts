@@ -287,7 +287,7 @@ export function createOutbox(
   async function checkpoint(account: Did): Promise<void> {
     const state = progress.get(account)
     if (!state) return
-    for (const keys = [...state.dirty]; keys.length > 0; ) {
+    for (const keys = [...state.dirty]; keys.length > 0;) {
       const step = keys.splice(0, MESSAGES_PER_STEP)
       const done: string[] = []
       try {

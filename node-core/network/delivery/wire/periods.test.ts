@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { stranger } from '../../../../tests/kit/social/strangers.ts'
 import { DAY } from '../../../contract/durations.ts'
@@ -12,8 +12,8 @@ const periodsAt = (time: number) => ({ first: periodOf(time), keys: new Uint8Arr
 const anyTime = fc.integer({ min: 2 ** 40, max: 2 ** 41 })
 const payload = { id: 'a', type: 'test', time: 1, body: new Uint8Array() }
 
-it('deletes a key after its envelopes have expired, and within 61 days of their date', () => {
-  fc.assert(
+it('deletes a key after its envelopes have expired, and within 61 days of their date', async () => {
+  await fc.assert(
     fc.property(anyTime, (time) => {
       const age = deletionTimeOf(periodOf(time)) - time
       return age > MAX_ENVELOPE_AGE_MS + CLOCK_SKEW_MS && age <= 61 * DAY
@@ -22,8 +22,8 @@ it('deletes a key after its envelopes have expired, and within 61 days of their 
   )
 })
 
-it('has a key for 180 days after a card was made, and none after 210', () => {
-  fc.assert(
+it('has a key for 180 days after a card was made, and none after 210', async () => {
+  await fc.assert(
     fc.property(anyTime, (time) => {
       const periods = periodsAt(time)
       return keyAt(periods, time + 180 * DAY) !== undefined && keyAt(periods, time + 210 * DAY) === undefined

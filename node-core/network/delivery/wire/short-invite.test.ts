@@ -1,5 +1,5 @@
 import { base58 } from '@scure/base'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { didOf } from '../../../crypto/ed25519.ts'
@@ -49,18 +49,18 @@ it('creates an invite link of at most 250 characters, and parses it out of a lon
     }),
   ))
 
-it('fits two relay addresses and a local address into an invite link', () => {
-  const [invite] = fc.sample(invites, 1)
+it('fits two relay addresses and a local address into an invite link', async () => {
+  const [invite] = await fc.sample(invites, { numRuns: 1 })
   const peers = [
-    ...fc.sample(relayId, 2).map((id) => `/ip4/11.0.0.1/tcp/4001/p2p/${id}/p2p-circuit`),
+    ...(await fc.sample(relayId, { numRuns: 2 })).map((id) => `/ip4/11.0.0.1/tcp/4001/p2p/${id}/p2p-circuit`),
     '/ip4/192.168.1.2/tcp/20000',
   ]
   const once = { secret: new Uint8Array(12), expires: 0 }
   expect(invite && read(shortLink({ ...invite, urls: [], peers, once, handle: 'adelaide' }))?.peers).toEqual(peers)
 })
 
-it('still includes the inviter’s user name in an invite link when not all of their network addresses fit', () => {
-  const [invite] = fc.sample(invites, 1)
+it('still includes the inviter’s user name in an invite link when not all of their network addresses fit', async () => {
+  const [invite] = await fc.sample(invites, { numRuns: 1 })
   const peers = Array.from({ length: 16 }, (_, n) => `/ip4/192.168.1.${n}/tcp/20000`)
   const once = { secret: new Uint8Array(12), expires: 0 }
   expect(invite && read(shortLink({ ...invite, urls: [], peers, once, handle: 'adelaide' }))).toMatchObject({
@@ -80,17 +80,17 @@ it('throws “invite-incomplete” for a truncated invite link, and “invite-da
     }),
   ))
 
-it('adds the mail key and addresses within 320 characters, and keeps the first address if both are very long', () => {
+it('adds the mail key and addresses within 320 characters, and keeps the first address if both are very long', async () => {
   const address = fc.domain({ size: 'small' }).map((host) => `abcdefghi@${host.slice(-40).replace(/^[.-]+/, '')}`)
   const mails = fc.record({ key: bytes(32), addresses: fc.array(address, { minLength: 1, maxLength: 2 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(invites, mails, (invite, mail) => {
       const link = shortLink({ ...invite, mail }, invite.urls.map((url) => `${url}/invite/ada`)[0])
       expect(link.length).toBeLessThanOrEqual(320)
       expect(read(link)).toMatchObject({ account: invite.account, once: invite.once, mail })
     }),
   )
-  const [invite] = fc.sample(invites, 1)
+  const [invite] = await fc.sample(invites, { numRuns: 1 })
   const addresses = ['a', 'b'].map((letter) => `abcdefghi@${letter.repeat(60)}.org`)
   const link = invite && shortLink({ ...invite, mail: { key: new Uint8Array(32), addresses } })
   expect(read(link ?? '')?.mail?.addresses).toEqual(addresses.slice(0, 1))

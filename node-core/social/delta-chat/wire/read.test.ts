@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as openpgp from 'openpgp'
 import PostalMime from 'postal-mime'
 import { expect, it } from 'vitest'
@@ -44,7 +44,7 @@ it('keeps any name, text and file name out of the headers', async () => {
   const names = async (bytes: Buffer) => (await PostalMime.parse(bytes)).headers.map(({ key }) => key)
   const usual = await names(innerMail(draft, parties))
   await fc.assert(
-    fc.asyncProperty(hostile, hostile, hostile, async (name, text, file) => {
+    fc.property(hostile, hostile, hostile, async (name, text, file) => {
       const attached = { name: file, mime: file, bytes: Uint8Array.of(1) }
       const bytes = innerMail({ ...draft, text, quote: { id: 'zero@localhost', text }, file: attached }, { ...parties, name })
       expect(await names(bytes)).toEqual(usual)
@@ -70,7 +70,7 @@ it('reads or refuses by name whatever a damaged message holds', async () => {
     { ...draft, deletes: ['a@b'] },
   ]
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...samples), edits, async (sample, changes) => {
+    fc.property(fc.constantFrom(...samples), edits, async (sample, changes) => {
       expect(await reasonOf(readInner(damaged(innerMail(sample, parties), changes)))).toMatch(/^(read|unreadable)$/)
     }),
     { numRuns: 400 },
@@ -83,7 +83,7 @@ it('never verifies altered content in a damaged mail', async () => {
     (await openpgp.unarmor(await seal(plain, bea, to, now))).data as unknown as Uint8Array
   const samples = [await packetsOf(publicBytesOf(ada)), await packetsOf('password')]
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...samples), edits, async (packets, changes) => {
+    fc.property(fc.constantFrom(...samples), edits, async (packets, changes) => {
       const armoured = `-----BEGIN PGP MESSAGE-----\r\n\r\n${damaged(packets, changes).toString('base64')}\r\n-----END PGP MESSAGE-----`
       await reasonOf(
         readMail(outerMail('one@localhost', armoured, now), ada, ['password']).then(async (mail) => {

@@ -68,7 +68,7 @@ export function createThreads(deps: BridgeDeps, fetchPost: FetchPost) {
   async function fetchAncestors(account: Did, actor: string, parentUrl: string): Promise<Place | undefined> {
     const chain: StoredPost[] = []
     let place: Place | undefined
-    for (let url: string | undefined = parentUrl; url && !place && chain.length < MAX_ANCESTORS; ) {
+    for (let url: string | undefined = parentUrl; url && !place && chain.length < MAX_ANCESTORS;) {
       // A VIVIM post has another identity than its ActivityPub copy.
       if (parseUrl(url) || !mayFetch(actor)) break
       const fetched: Awaited<ReturnType<FetchPost>> | undefined = await fetchPost(account, url).catch(ignoreRefusal)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Parser } from 'htmlparser2'
 import type { Nodes } from 'mdast'
 import { fromMarkdown } from 'mdast-util-from-markdown'
@@ -34,8 +34,8 @@ describe('converting HTML from other servers to Markdown', () => {
     ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
   ])('produces the equivalent Markdown for the HTML “%s”', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
 
-  it('never produces raw HTML, images or non-HTTP links', () => {
-    fc.assert(
+  it('never produces raw HTML, images or non-HTTP links', async () => {
+    await fc.assert(
       fc.property(soup, (html) => {
         for (const node of descendants(fromMarkdown(remoteHtmlToMarkdown(html)))) {
           expect(['html', 'image', 'definition']).not.toContain(node.type)
@@ -46,8 +46,8 @@ describe('converting HTML from other servers to Markdown', () => {
     )
   })
 
-  it('escapes text that looks like markup, so that it reads back as the same plain text', () => {
-    fc.assert(
+  it('escapes text that looks like markup, so that it reads back as the same plain text', async () => {
+    await fc.assert(
       fc.property(soup, (text) => {
         expect(textOf(fromMarkdown(remoteHtmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
       }),
@@ -66,7 +66,7 @@ describe('converting HTML from other servers to Markdown', () => {
 })
 
 describe('Markdown rendered as HTML for other servers', () => {
-  it('contains nothing that runs scripts or loads resources', () => {
+  it('contains nothing that runs scripts or loads resources', async () => {
     const parser = new Parser({
       onopentag(name, { href = 'https:', ...attributes }) {
         expect(['script', 'img']).not.toContain(name)
@@ -74,7 +74,7 @@ describe('Markdown rendered as HTML for other servers', () => {
         expect(['rel', 'class', 'start']).toEqual(expect.arrayContaining(Object.keys(attributes)))
       },
     })
-    fc.assert(
+    await fc.assert(
       fc.property(soup, (text) => parser.parseComplete(renderComment(text, () => 'https://a.example/"x').text)),
       runs,
     )

@@ -19,7 +19,7 @@ export const invitePageRoute =
       const description = 'VIVIM is a private app for keeping your AI conversations and sharing them with friends.'
       const getting = site
         ? markup`<a href="${site}/" rel="noreferrer">Download VIVIM</a> and open it.`
-        : markup`Get its source code from <bdi>${name}</bdi>, install Node.js 20 or newer, and run <code>npm start</code> in that folder.`
+        : markup`Get its source code from <bdi>${name}</bdi>, install Node.js 26 or newer, and run <code>npm start</code> in that folder.`
       const body = markup`<h1><bdi>${name}</bdi> invites you to VIVIM</h1><p>${description}</p>
 <p>It runs on your own computer, and needs no account with a company.</p>
 <ol><li><b>Get the app.</b> ${getting} It does not install on a phone, so open this page on your computer.</li>

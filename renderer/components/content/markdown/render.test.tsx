@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ReactNode } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
@@ -127,10 +127,10 @@ describe('Markdown rendering', () => {
     expect(shown('| اليوم | المكان |\n|---|---|\n| الأول | القلعة |')).toMatch(/<div[^>]* dir="rtl"/)
   })
 
-  it('never throws, and outputs only allowlisted HTML tags and no event handlers, for random input', () => {
+  it('never throws, and outputs only allowlisted HTML tags and no event handlers, for random input', async () => {
     const tags =
       /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup|sub)[\s/>])/
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (one, other) => {
         const markup = shown(one, definitionsIn(other))
         expect(markup.replace(/="[^"]*"/g, '=""')).not.toMatch(tags)
@@ -140,8 +140,8 @@ describe('Markdown rendering', () => {
     )
   })
 
-  it('creates only http, https and mailto links, for random input', () => {
-    fc.assert(
+  it('creates only http, https and mailto links, for random input', async () => {
+    await fc.assert(
       fc.property(text, text, (one, other) => {
         for (const [, address = ''] of shown(`[x](${one})${one}`, definitionsIn(other)).matchAll(/\shref="([^"]*)"/g))
           expect(words(address)).toMatch(/^(?:https?:\/\/|mailto:)/)
@@ -150,9 +150,9 @@ describe('Markdown rendering', () => {
     )
   })
 
-  it('renders random text that has no Markdown syntax unchanged', () => {
+  it('renders random text that has no Markdown syntax unchanged', async () => {
     const plain = fc.array(fc.stringMatching(/^[A-Za-zäéßπ日本語؟ע,;:'“”–]{1,12}$/), { minLength: 1, maxLength: 30 })
-    fc.assert(fc.property(plain, (all) => void expect(words(shown(all.join(' ')))).toBe(all.join(' '))))
+    await fc.assert(fc.property(plain, (all) => void expect(words(shown(all.join(' ')))).toBe(all.join(' '))))
   })
 
   it('shows HTML as plain text, except for line breaks', () => {
@@ -236,8 +236,8 @@ describe('citations', () => {
     expect(words(markup)).toBe('Soil 1 and rain2.')
   })
 
-  it('leave no internal marker characters in the rendered text, for any citation position', () => {
-    fc.assert(
+  it('leave no internal marker characters in the rendered text, for any citation position', async () => {
+    await fc.assert(
       fc.property(text, fc.nat(60), fc.nat(60), (one, a, b) => {
         const citations = [{ number: 1, start: Math.min(a, b), end: Math.max(a, b), title: 'T' }]
         const marked = markCitations(one, citations)

@@ -48,7 +48,7 @@ function render({ text, marks }: MarkedText, isMarkdown: boolean, id: string): R
   /** Slices are asked for in order. */
   function slice(start: number, end: number): ReactNode[] {
     const pieces: ReactNode[] = []
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       while ((marks[next]?.end ?? Infinity) <= at) next++
       const mark = marks[next]
       const isMarked = mark !== undefined && mark.start <= at

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
 import type { Unit } from '../../../queries/library/units.ts'
@@ -39,9 +39,9 @@ describe('find in conversation', () => {
     const text = 'İstanbul: the CAFÉ\n\t  noir'
     expect(matchRanges(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
   })
-  it('finds any query inserted into random text, and each match contains the query, ignoring case and accents', () => {
+  it('finds any query inserted into random text, and each match contains the query, ignoring case and accents', async () => {
     const word = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 6 }).filter((text) => folded(text).trim() !== '')
-    fc.assert(
+    await fc.assert(
       fc.property(word, fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }), (sought, before, after) => {
         const text = `${before} ${sought} ${after}`
         const found = matchRanges(text, sought.trim())

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
 import type { Unit } from '../../../queries/library/units.ts'
@@ -147,18 +147,18 @@ describe('the row layout of a conversation transcript', () => {
     expect(around([first, second])).toBeUndefined()
   })
 
-  it('returns the same row for each index, in whatever order the indexes are requested', () => {
+  it('returns the same row for each index, in whatever order the indexes are requested', async () => {
     const output = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),
       folded: fc.boolean(),
       hidden: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(output, { maxLength: 12 }),
         fc.boolean(),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         (messages, showHidden, order) => {
           const units = talk(...messages)
           const forwards = rowsFor(units, [], showHidden)

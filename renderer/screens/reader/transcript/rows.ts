@@ -94,7 +94,7 @@ export function rowsOf(source: RowSource, { opened, showHidden, needsRow = () =>
 
   /** Index of the first unit of the nearest message before `start` that is not hidden. */
   function before(start: number): number | undefined {
-    for (let index = start - 1; index >= 0; ) {
+    for (let index = start - 1; index >= 0;) {
       const unit = source.at(index)
       const head = headAt(source, index)
       if (!unit || !head) return undefined

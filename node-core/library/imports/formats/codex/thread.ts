@@ -42,7 +42,7 @@ export async function joinRollouts(
   let outside: string | null = null
 
   function rollBack(turns = 0): void {
-    for (let left = turns; left > 0 && path.length > 0; ) if (path.pop()?.message.role === 'user') left--
+    for (let left = turns; left > 0 && path.length > 0;) if (path.pop()?.message.role === 'user') left--
   }
 
   for (const [at, rollout] of [...ancestors, ...rollouts].entries()) {

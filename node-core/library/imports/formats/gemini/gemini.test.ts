@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { gemini } from './gemini.ts'
@@ -62,9 +62,9 @@ describe('Gemini conversations grouped from activity records', () => {
     const byKey = (found: typeof sorted) => [...found.conversations].sort((a, b) => a.key.localeCompare(b.key))
     expect(byKey(shuffled)).toEqual(byKey(sorted))
   })
-  it('are split at every gap of over 30 minutes and nowhere else, for random timestamps in any order', () => {
+  it('are split at every gap of over 30 minutes and nowhere else, for random timestamps in any order', async () => {
     const seed = 20261105
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 40 * 60_000 * 6 }), { maxLength: 60 }), (times) => {
         const plan = planThreads()
         plan.nextFile()

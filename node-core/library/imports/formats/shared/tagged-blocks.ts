@@ -27,7 +27,7 @@ function closingOf(text: string, tag: string, start: number): number {
 export function taggedBlocks(text: string): TaggedBlock[] {
   const blocks: TaggedBlock[] = []
   const opening = /\s*<([a-z][\w-]{0,60})(?: [^<>\n]{0,300})?>|\s*/iy
-  for (let [at, unclosed] = [0, 0]; at < text.length && unclosed < MAX_UNCLOSED; ) {
+  for (let [at, unclosed] = [0, 0]; at < text.length && unclosed < MAX_UNCLOSED;) {
     opening.lastIndex = at
     const [whole = '', tag] = opening.exec(text) ?? []
     const start = at + whole.indexOf('<')

@@ -57,7 +57,7 @@ function storedIdsIn(reading: Reading, { messages }: ExistingThread, start: Cut 
   const indexes = new Map(possible.map(({ at }, index) => [at, index]))
   const found = new Map<number, string>()
   let previous: string | undefined
-  for (let index = indexes.get(start?.at ?? -1); index !== undefined; ) {
+  for (let index = indexes.get(start?.at ?? -1); index !== undefined;) {
     const cut = possible[index]
     if (!cut) break
     const idUpTo = (end: number): string => digestOf([previous, cut.role, messageOf(turnAt(lines, cut, end)).parts])

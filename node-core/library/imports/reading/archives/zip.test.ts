@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import yazl from 'yazl'
 import { memoryAccess } from '../access.ts'
@@ -33,7 +33,7 @@ describe('openZip', () => {
       compress: fc.boolean(),
     })
     await fc.assert(
-      fc.asyncProperty(fc.dictionary(name, data, { maxKeys: 6 }), fc.boolean(), async (files, zip64) => {
+      fc.property(fc.dictionary(name, data, { maxKeys: 6 }), fc.boolean(), async (files, zip64) => {
         const opened = await open(await yazlZip(files, zip64))
         expect(
           new Map(await Promise.all(opened.map(async (file) => [file.path, Buffer.from(await file.bytes(1e6))] as const))),
@@ -158,7 +158,7 @@ describe('openZip', () => {
       { name: 'b.json', data: '{}', deflate: true },
     ])
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: bytes.length - 1 }), async (length) => {
+      fc.property(fc.integer({ min: 0, max: bytes.length - 1 }), async (length) => {
         await expect(open(bytes.subarray(0, length))).rejects.toMatchObject({ code: 'import-damaged' })
       }),
       { numRuns: 100 },
@@ -169,7 +169,7 @@ describe('openZip', () => {
     const files = { 'a.json': 'x'.repeat(200), 'dir/b.json': '{"some":"text"}' }
     const bytes = craftZip(Object.entries(files).map(([name, data], index) => ({ name, data, deflate: index > 0 })))
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: bytes.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, flip) => {
+      fc.property(fc.integer({ min: 0, max: bytes.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, flip) => {
         const broken = Buffer.from(bytes)
         broken.writeUInt8(broken.readUInt8(at) ^ flip, at)
         const read = await open(broken)

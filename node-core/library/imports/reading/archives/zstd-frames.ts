@@ -24,7 +24,7 @@ function* layout(): Generator<Step, never, number> {
       const [sizeFlag, singleSegment] = [descriptor >>> 6, (descriptor >>> 5) & 1]
       const dictionaryId = (1 << (descriptor & 3)) >>> 1
       yield { skip: 1 - singleSegment + dictionaryId + (sizeFlag === 0 ? singleSegment : 1 << sizeFlag) }
-      for (let last = 0; !last; ) {
+      for (let last = 0; !last;) {
         const block = yield { read: 3 }
         last = block & 1
         // A run-length block stores one byte, whatever its size.

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { componentsAsMarkdown } from './markdown.ts'
 
@@ -54,7 +54,7 @@ it('leaves loops as they are if they expand beyond the limit', () => {
   expect(componentsAsMarkdown(source)).toEqual({ text: source, isWhole: false })
 })
 
-it('keeps the text before any broken markup', () => {
+it('keeps the text before any broken markup', async () => {
   const piece = fc.constantFrom(
     '<box',
     '>',
@@ -71,7 +71,7 @@ it('keeps the text before any broken markup', () => {
     'x',
     '\n',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) =>
       componentsAsMarkdown(`<text>Start</text>${pieces.join('')}`).text.startsWith('Start'),
     ),
