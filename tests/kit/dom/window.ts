@@ -53,8 +53,8 @@ function addLayout(window: DOMWindow): void {
     }
   const rectOf = (element: Element): DOMRect => {
     const scrolls =
-      element.matches('main, [data-scroller], [style*="overflow"]') ||
-      element.querySelector(':scope > [style*="overflow-anchor"]')
+      element.matches('main, [data-scroller], [style*="overflow-y"]') ||
+      element.querySelector(':scope > [style*="contain: size"]')
     return new window.DOMRect(0, 0, size.width, scrolls ? size.height : size.row)
   }
   Object.assign(window, {
