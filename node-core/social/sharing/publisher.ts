@@ -140,6 +140,8 @@ export async function publishNew(
   awaitsMembers: boolean,
 ): Promise<{ access: Access; isDone: boolean } | undefined> {
   const { id } = share
+  // The publisher sends a share at the end of a hold only if it has seen that hold, and a short one can end before its next run.
+  for (const circle of share.policy.circles) if (await deps.delivery.sendGate.isHeld(account, circle)) return undefined
   let isPrepared = false
   async function prepare(batch: RecordBatch) {
     store(batch)
