@@ -8,7 +8,6 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { finished } from 'node:stream/promises'
 import { promisify } from 'node:util'
 import { createPackage } from '@electron/asar'
 import { expect, it, onTestFinished } from 'vitest'
@@ -35,8 +34,7 @@ function newUser() {
   async function install(platform: NodeJS.Platform, manifest: object): Promise<string> {
     const { folder, resources } = installPlace(variables, platform)
     const source = dirname(put('source/package.json', JSON.stringify(manifest)))
-    // The library returns its stream before the file is written.
-    await finished(await createPackage(source, join(folder, resources, 'app.asar')))
+    await createPackage(source, join(folder, resources, 'app.asar'))
     return folder
   }
   return { home, put, variables, install }
