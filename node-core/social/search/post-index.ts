@@ -29,6 +29,7 @@ interface Selection {
   closed: ReadonlySet<string>
   circle?: readonly string[] | undefined
   reusable?: boolean | undefined
+  withoutReplies?: boolean
   from?: number | undefined
   to?: number | undefined
 }
@@ -146,8 +147,8 @@ export function createPostIndex(
   })
 
   /** The posts and replies that may be found now. `all` also has the others, by id. */
-  async function select(account: Did, { closed, circle, reusable, from = 0, to = Infinity }: Selection) {
-    const { groups, indexing } = await indexer.documents(account)
+  async function select(account: Did, { closed, circle, reusable, withoutReplies, from = 0, to = Infinity }: Selection) {
+    const { groups, indexing } = await indexer.documents(account, ({ kind }) => !withoutReplies || kind === 'post')
     const all = new Map<string, IndexedPost>()
     // Two computers may each have written a version of a record. The one that was indexed last holds their merge.
     for (const group of groups)

@@ -27,7 +27,9 @@ export function relatedHandler(
 ): Handler<(typeof related)['related.list']> {
   /** The posts that may be suggested or have suggestions now. */
   const postsOf = async ({ account, scope }: ScopedCall): Promise<IndexedPost[]> =>
-    (await index.select(account, { closed: await closedPosts(scope) })).documents.filter(({ isSuggestible }) => isSuggestible)
+    (await index.select(account, { closed: await closedPosts(scope), withoutReplies: true })).documents.filter(
+      ({ isSuggestible }) => isSuggestible,
+    )
 
   async function read(account: Did, post: IndexedPost) {
     const view = await post.part.source.view(account, post.id)

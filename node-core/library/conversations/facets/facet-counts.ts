@@ -10,7 +10,9 @@ import { states } from '../store/tables.ts'
 import { NumberSet } from './number-set.ts'
 import { foldedTag } from './taggings.ts'
 
-const selectShown = 'SELECT id, source FROM conversation WHERE account = ? AND state = ? AND document = 0'
+/** A row for each conversation would cost several times as much as a list of their ids. */
+const selectShown = `SELECT source, string_agg(CAST(id AS TEXT), ',') AS ids FROM conversation
+  WHERE account = ? AND state = ? AND document = 0 GROUP BY source`
 
 /** Values are sorted by descending count, then by name. */
 export async function facetCounts(
@@ -23,10 +25,13 @@ export async function facetCounts(
   const visible = await account.scope()
   const shown = new NumberSet()
   const bySource = new Map<number, number>()
-  for (const { id, source } of await reader.all<{ id: number; source: number }>(selectShown, [account.id, states.shown])) {
-    if (!isOpen(visible, id)) continue
-    shown.add(id)
-    bySource.set(source, (bySource.get(source) ?? 0) + 1)
+  for (const { source, ids } of await reader.all<{ source: number; ids: string }>(selectShown, [account.id, states.shown])) {
+    const open = ids
+      .split(',')
+      .map(Number)
+      .filter((id) => isOpen(visible, id))
+    shown.addAll(open)
+    bySource.set(source, open.length)
   }
   return {
     sources: ordered(

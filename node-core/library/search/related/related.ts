@@ -9,6 +9,7 @@ import { documentRoles } from '../../../ports/documents.ts'
 import type { MatchedDocument } from '../../../ports/search-results.ts'
 import type { Clause } from '../../../text/search/query.ts'
 import type { FindDeps } from '../find.ts'
+import type { Hit } from '../matching/score.ts'
 import { cosineOf } from '../meaning/closeness.ts'
 import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
 
@@ -47,19 +48,27 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
   return async (account, { subject, open, texts: others, revision }, signal) => {
     const index = indexOf(account)
     const language = await index.language()
+    // Texts on one subject share many words.
+    const rarities = new Map<string, number>()
+    async function rarityOf(words: readonly string[]): Promise<number[]> {
+      const unknown = words.filter((word) => !rarities.has(word))
+      const values = await index.rarities(unknown)
+      for (const [at, word] of unknown.entries()) rarities.set(word, values[at] ?? 0)
+      return words.map((word) => rarities.get(word) ?? 0)
+    }
     async function profile(text: string): Promise<Profile> {
       await setImmediate(undefined, { signal })
-      return await profileOf(endsOf(text), language, index.rarities)
+      return await profileOf(endsOf(text), language, rarityOf)
     }
-    async function read(isWanted: (conversation: number) => boolean) {
-      const all = (await index.documentsOf(isWanted)).filter(({ role }) => talk.has(role))
+    async function read(hits: readonly Hit[]) {
+      const all = hits.filter(({ role }) => talk.has(role))
       const ends = all.length <= MESSAGES_READ ? all : [...all.slice(0, MESSAGES_READ / 2), ...all.slice(-MESSAGES_READ / 2)]
       const documents = (await texts.documents(account, ends)).flatMap((document) => document ?? [])
       return { last: documents.at(-1), profile: await profile(documents.map(({ text }) => text).join('\n')) }
     }
 
     const isSubject = ('conversation' in subject && (await texts.allowed(account, subject))) || (() => false)
-    const own = 'text' in subject ? await profile(subject.text) : (await read(isSubject)).profile
+    const own = 'text' in subject ? await profile(subject.text) : (await read(await index.documentsOf(isSubject))).profile
     const found: RelatedOutput = { words: [...own.words.values()], conversations: [], texts: [] }
     if (others) {
       for (const text of others) found.texts.push(similarityOf(own, await profile(text)))
@@ -82,10 +91,12 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
     const options = { limit, partial: limit, orNearest: true, roles: talk, conversation }
     const byWords = (await index.conversations({ required, excluded: [] }, options, signal)).hits.map((hit) => hit.conversation)
     const chosen: Profile[] = []
-    for (const candidate of new Set([...byMeaning.slice(0, limit).map(([id]) => id), ...byWords])) {
+    const candidates = new Set([...byMeaning.slice(0, limit).map(([id]) => id), ...byWords])
+    const hits = await index.documentsOf((id) => candidates.has(id))
+    for (const candidate of candidates) {
       const cosine = cosines.get(candidate)
       if (cosine !== undefined && cosine < MIN_COSINE.byWords) continue
-      const { last, profile: other } = await read((id) => id === candidate)
+      const { last, profile: other } = await read(hits.filter((hit) => hit.conversation === candidate))
       const similarity = similarityOf(own, other, cosine)
       if (!similarity || !last?.conversation || chosen.some((earlier) => isCopy(earlier, other))) continue
       chosen.push(other)
