@@ -10,10 +10,10 @@ import { say } from '../figures.ts'
 import type { Request } from '../load.ts'
 import { ended } from '../served.ts'
 
-export const pdsVersion = '0.5.35'
+export const pdsVersion = '0.7.3'
 const manifest = {
   private: true,
-  dependencies: { '@atproto/pds': pdsVersion, '@did-plc/server': '0.0.1', 'better-sqlite3': '13.2.0' },
+  dependencies: { '@atproto/pds': pdsVersion, '@did-plc/server': '0.0.1', 'better-sqlite3': '13.3.0' },
   // Our SQLite version, which ships prebuilt, so no install script has to run.
   overrides: { 'better-sqlite3': '$better-sqlite3' },
 }
