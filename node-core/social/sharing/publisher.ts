@@ -140,18 +140,18 @@ export async function publishNew(
   awaitsMembers: boolean,
 ): Promise<{ access: Access; isDone: boolean } | undefined> {
   const { id } = share
-  // The publisher sends a share at the end of a hold only if it has seen that hold, and a short one can end before its next run.
-  for (const circle of share.policy.circles) if (await deps.delivery.sendGate.isHeld(account, circle)) return undefined
   let isPrepared = false
   async function prepare(batch: RecordBatch) {
     store(batch)
     const found = { ...(await accessOf(deps, account, share)), awaitsMembers }
+    const holds = await Promise.all(share.policy.circles.map((circle) => deps.delivery.sendGate.isHeld(account, circle)))
     const access = await advance(deps, batch, found)
     if (access !== found) batch.add(progresses, id, access.progress)
     const post = ownPost(access)
     const isDone = !access.withheld && (!post || (await deps.announce.newPost(batch, account, post)))
     const at = nextChange(access)
-    if (!isDone) markDue(deps, batch, id)
+    // A short hold can end before the publisher's next run, which would then see no reason to send the share.
+    if (!isDone || holds.includes(true)) markDue(deps, batch, id)
     else if (at < Infinity) batch.add(dueShares, id, { share: id, at })
     isPrepared = true
     return { access, isDone }
