@@ -46,7 +46,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown
   for (const name of ['content-length', 'content-disposition', 'etag', 'accept-ranges']) reply.removeHeader(name)
   if (error.status === 401 && !reply.hasHeader('www-authenticate')) reply.header('www-authenticate', 'Bearer')
   if ((error.status === 429 || error.status === 503) && !reply.hasHeader('retry-after')) reply.header('retry-after', '1')
-  // Close the connection instead of draining an unread body.
+  // An unread body can be of any length, so close the connection instead of waiting for its end.
   if (!request.raw.complete && announcesBody(request)) reply.header('connection', 'close')
   if (error.code === 'foreign-host' && wantsPage(request)) {
     const { headers, html } = foreignHostPage(request.headers, request.hostName)

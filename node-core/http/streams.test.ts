@@ -30,11 +30,8 @@ describe('uploads', () => {
     })
     expect(answer.json()).toMatchObject({ reached: 'imports.upload', size: 300_000 })
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
-      const large = await server
-        .ask(path, { method: 'POST', token, body: new Uint8Array(300_001), headers })
-        .catch((error: Error & { code?: string }) => ({ status: error.code }))
-      // The server closes without reading the rest, so a client that only writes may see its connection reset.
-      expect([413, 'ECONNRESET', 'EPIPE']).toContain(large.status)
+      const large = await server.ask(path, { method: 'POST', token, body: new Uint8Array(300_001), headers })
+      expect(large.status).toBe(413)
     }
   })
   it('are refused with 415 when the body is multipart or gzip-compressed', async () => {

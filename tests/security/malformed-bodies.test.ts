@@ -90,11 +90,9 @@ it('does not crash on arbitrary bytes, sent as a body or in place of an HTTP req
   expect((await server.ask('/healthz')).status).toBe(200)
 })
 
-it('answers 413 or closes the connection when a 2 MB request body is sent over the node’s local socket', async () => {
-  const answer = await server
-    .askLocal('/api/v1/auth/link', { method: 'POST', body: `"${'x'.repeat(2_000_000)}"` })
-    .catch((error: { code?: string }) => ({ status: error.code }))
-  expect([413, 'ECONNRESET', 'EPIPE']).toContain(answer.status)
+it('answers 413 when a 2 MB request body is sent over the node’s local socket', async () => {
+  const answer = await server.askLocal('/api/v1/auth/link', { method: 'POST', body: `"${'x'.repeat(2_000_000)}"` })
+  expect(answer.status).toBe(413)
 })
 
 it('answers “session-expired” to an account’s access token immediately after all of that account’s sessions are ended', async () => {

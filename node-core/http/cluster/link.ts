@@ -12,6 +12,7 @@ import { type ConnectionOptions, connect } from 'node:tls'
 import { errorOf, type Problem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpRequest, HttpResponse } from '../../ports/web.ts'
+import { closeAfterBody } from '../listeners/closing.ts'
 import { listening } from '../listeners/listener.ts'
 import type { Logger } from '../problems.ts'
 
@@ -193,6 +194,7 @@ export function createLink(key: Buffer, logger: Logger) {
       const hopOf = ({ headers }: IncomingMessage): Hop | undefined =>
         typeof headers[HEADER] === 'string' ? JSON.parse(headers[HEADER]) : undefined
       server.on('request', (request, response) => {
+        closeAfterBody(request, response)
         const hop = hopOf(request)
         if (hop) handlers.request(request, response, hop)
         else handlers.task(request, response)

@@ -8,6 +8,7 @@ import { createSecureContext } from 'node:tls'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import type { Tls, TlsPair } from '../../ports/tls.ts'
 import { errorLogFields, type Logger, toVivimError } from '../problems.ts'
+import { closeAfterBody } from './closing.ts'
 import { prepareLocal } from './local.ts'
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void
@@ -18,12 +19,15 @@ export type Handler = (request: IncomingMessage, response: ServerResponse) => vo
  */
 const limits = { requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000, maxHeaderSize: 256 * 1024 } as const
 
-export function newServer(handler: Handler, stopping: AbortSignal): Server {
-  return createServer(limits, (request, response) => {
+const withClosing =
+  (handler: Handler, stopping: AbortSignal): Handler =>
+  (request, response) => {
     if (stopping.aborted) response.setHeader('connection', 'close')
+    closeAfterBody(request, response)
     handler(request, response)
-  })
-}
+  }
+
+export const newServer = (handler: Handler, stopping: AbortSignal): Server => createServer(limits, withClosing(handler, stopping))
 
 /** Listens on a local socket ({@link localAddress}). Errors: `cannot-listen`, `forbidden`. */
 export async function listenLocally(address: string, handler: Handler, stopping: AbortSignal, logger: Logger): Promise<Server> {
@@ -52,10 +56,10 @@ export function newSecureServer(handler: Handler, stopping: AbortSignal, tls: Tl
   const contextOf = ({ byName }: TlsPair) => byName && createSecureContext({ ...byName, ...tlsLimits })
   let named = contextOf(tls.pair)
   const options = { ...tls.pair, ...tlsLimits, ...limits }
-  const server = createSecureServer({ ...options, SNICallback: (_name, done) => done(null, named) }, (request, response) => {
-    if (stopping.aborted) response.setHeader('connection', 'close')
-    handler(request, response)
-  })
+  const server = createSecureServer(
+    { ...options, SNICallback: (_name, done) => done(null, named) },
+    withClosing(handler, stopping),
+  )
   tls.onChange((pair) => {
     server.setSecureContext({ ...pair, ...tlsLimits })
     named = contextOf(pair)
