@@ -16,6 +16,7 @@ import {
   reindexMigration,
   releasedReplayMigration,
 } from '../library/conversations/projection/upgrade.ts'
+import { totalsMigration } from '../library/conversations/store/tables.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
 import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
@@ -62,7 +63,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       26: allOutdatedMigration,
       27: [reindexMigration, allOutdatedMigration],
       28: omittedRecordsMigration,
-      29: [reindexMigration, clineOutdatedMigration],
+      29: [reindexMigration, clineOutdatedMigration, totalsMigration],
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),

@@ -211,4 +211,14 @@ CREATE TABLE blob_awaited (
     blob_awaited: 'kept',
   },
 )
+
+/** The library's counts and sizes come from these indexes alone. The rows are many times as large. */
+export const totalsMigration = defineMigration(
+  `
+CREATE INDEX conversation_totals ON conversation (account, state, document, source, id, version, messages, length(head));
+CREATE INDEX conversation_tree_size ON conversation_tree (account, length(tree));
+`,
+  {},
+)
+
 export const states = { shown: 0, hidden: 1, deleted: 2, awaited: 3 } as const
