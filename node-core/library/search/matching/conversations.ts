@@ -104,15 +104,27 @@ export async function rowsOf(segments: readonly OpenSegment[]): Promise<Rows> {
   for (const segment of segments) all.push(await spansOf(segment))
   const known = all[0] && knownRows.get(all[0])
   if (known?.ofSpans.size === all.length && all.every((spans) => known.ofSpans.has(spans))) return known
-  const ids = [...new Set(all.flatMap((spans) => spans.ids))]
-  const byId = new Map(ids.map((id, row) => [id, row]))
-  const ofSpans = new Map(all.map((spans) => [spans, Uint32Array.from(spans.ids, (id) => byId.get(id)!)]))
-  const lengths = new Float64Array(ids.length)
-  for (const [{ words }, rows] of ofSpans) for (const [span, row] of rows.entries()) lengths[row]! += words[span]!
-  const average = lengths.reduce((sum, length) => sum + length, 0) / ids.length
-  const made = { ids, norms: lengths.map((length) => lengthNorm(length, average)), ofSpans }
+  const made = numberRows(all)
   if (all[0]) knownRows.set(all[0], made)
   return made
+}
+
+function numberRows(all: readonly Spans[]): Rows {
+  const byId = new Map<number, number>()
+  const lengths: number[] = []
+  const ofSpans = new Map<Spans, Uint32Array>()
+  for (const spans of all) {
+    const rows = new Uint32Array(spans.ids.length)
+    for (let span = 0; span < rows.length; span++) {
+      const row = byId.get(spans.ids[span]!) ?? lengths.length
+      if (row === lengths.length) byId.set(spans.ids[span]!, row)
+      rows[span] = row
+      lengths[row] = (lengths[row] ?? 0) + spans.words[span]!
+    }
+    ofSpans.set(spans, rows)
+  }
+  const average = lengths.reduce((sum, length) => sum + length, 0) / lengths.length
+  return { ids: [...byId.keys()], norms: new Float64Array(lengths.map((length) => lengthNorm(length, average))), ofSpans }
 }
 
 /** Puts the message scores of `found` on the scale of conversation scores, and adds their runs. */
@@ -166,7 +178,7 @@ export async function scoreConversations(
   const scores = new Float64Array(ids.length)
   for (const [c, counts] of counted.entries()) if (counts) addScores(times[c]!, norms, scores)
   return {
-    rows: ids.map((_, row) => row).filter((row) => !Number.isNaN(bestScores[row])),
+    rows: rowsWithHit(bestScores),
     ids,
     scores,
     bestScores,
@@ -174,6 +186,12 @@ export async function scoreConversations(
     best: (row) => ({ of: parts[bestPart[row]!]!.of, at: bestAt[row]! }),
     passages: (row) => parts.flatMap((part) => passagesIn(part, row)),
   }
+}
+
+function rowsWithHit(bestScores: Float64Array): number[] {
+  const rows: number[] = []
+  for (let row = 0; row < bestScores.length; row++) if (!Number.isNaN(bestScores[row])) rows.push(row)
+  return rows
 }
 
 function addMatches({ of, ends, rows }: Part, part: number, columns: Columns): void {
@@ -205,9 +223,9 @@ const isBetter = (score: number, than: number): boolean => score > than || Numbe
 
 function addScores(times: Float64Array, norms: Float64Array, scores: Float64Array): void {
   let matching = 0
-  for (const time of times) if (time > 0) matching++
+  for (let row = 0; row < times.length; row++) if (times[row]! > 0) matching++
   const idf = inverseDocumentFrequency(times.length, matching)
-  for (let row = 0; row < times.length; row++) scores[row]! += weight(idf, times[row]!, norms[row]!)
+  for (let row = 0; row < times.length; row++) if (times[row]! > 0) scores[row]! += weight(idf, times[row]!, norms[row]!)
 }
 
 function passagesIn({ of, ends, rows }: Part, row: number): Passage[] {

@@ -11,7 +11,7 @@ import type { Clause } from '../../../text/search/query.ts'
 import type { FindDeps } from '../find.ts'
 import type { Hit } from '../matching/score.ts'
 import { cosineOf } from '../meaning/closeness.ts'
-import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
+import { isCopy, type Profile, profileOf, type Similarity, type Stems, similarityOf } from './similarity.ts'
 
 export interface RelatedInput extends Pick<Visible, 'open'> {
   subject: { conversation: ConversationId } | { text: string }
@@ -49,6 +49,7 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
     const index = indexOf(account)
     const language = await index.language()
     // Texts on one subject share many words.
+    const stems: Stems = new Map()
     const rarities = new Map<string, number>()
     async function rarityOf(words: readonly string[]): Promise<number[]> {
       const unknown = words.filter((word) => !rarities.has(word))
@@ -58,7 +59,7 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
     }
     async function profile(text: string): Promise<Profile> {
       await setImmediate(undefined, { signal })
-      return await profileOf(endsOf(text), language, rarityOf)
+      return await profileOf(endsOf(text), language, rarityOf, stems)
     }
     async function read(hits: readonly Hit[]) {
       const all = hits.filter(({ role }) => talk.has(role))

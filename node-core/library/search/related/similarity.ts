@@ -2,6 +2,7 @@
 /** Compares two texts by their most telling words: those that a text repeats and the library seldom has. */
 
 import { Tokenizer } from '../../../text/search/tokenize.ts'
+import { TermTable } from '../segments/terms.ts'
 import { commonLanguage, isStopWord, type Language, languageOf, languageOfTerm } from '../text/languages.ts'
 
 export interface Profile {
@@ -40,30 +41,51 @@ const decoder = new TextDecoder()
 /** Numbers, hashes and single letters name no subject. Chinese and Japanese are indexed as pairs of characters. */
 const isWord = /^(?:\p{L}[\p{L}\p{M}]{2,}\d{0,3}|\p{Lo}{2}|[cf][+#]+)$/u
 
-export async function profileOf(text: string, ofLibrary: Language | undefined, rarityOf: RarityOf): Promise<Profile> {
-  const counts = new Map<string, number>()
+/** How often the text has each word, and the hashes of its runs. */
+function wordsOf(text: string): { counts: Map<string, number>; runs: Set<number> } {
+  const terms = new TermTable(1024)
   const hashes: number[] = []
   tokenizer.open(text, true)
   for (let count = tokenizer.fill(); count > 0; count = tokenizer.fill())
     for (let at = 0; at < count; at++) {
-      const term = decoder.decode(tokenizer.bytes.subarray(tokenizer.from[at], tokenizer.to[at]))
-      counts.set(term, (counts.get(term) ?? 0) + 1)
+      terms.intern(tokenizer.bytes, tokenizer.from[at]!, tokenizer.to[at]!, tokenizer.hash[at]!)
       hashes.push(tokenizer.hash[at]!)
     }
+  const counts = new Map<string, number>()
+  for (let id = 0; id < terms.count; id++)
+    counts.set(decoder.decode(terms.arena.subarray(terms.starts[id], terms.starts[id + 1])), terms.uses[id]!)
   const runs = new Set<number>()
-  for (let end = RUN_LENGTH; end <= hashes.length; end++)
-    runs.add(hashes.slice(end - RUN_LENGTH, end).reduce((sum, hash) => (Math.imul(sum, 31) + hash) | 0, 0))
+  for (let end = RUN_LENGTH; end <= hashes.length; end++) {
+    let run = 0
+    for (let at = end - RUN_LENGTH; at < end; at++) run = (Math.imul(run, 31) + hashes[at]!) | 0
+    runs.add(run)
+  }
+  return { counts, runs }
+}
 
+/** The stems that earlier texts needed. */
+export type Stems = Map<Language, Map<string, string>>
+
+export async function profileOf(
+  text: string,
+  ofLibrary: Language | undefined,
+  rarityOf: RarityOf,
+  known: Stems,
+): Promise<Profile> {
+  const { counts, runs } = wordsOf(text)
   const language =
     (await commonLanguage((marker) => counts.get(marker) ?? 0)) ?? languageOf({ required: [], excluded: [] }, ofLibrary)
+  const stemOf = known.get(language) ?? new Map<string, string>()
+  known.set(language, stemOf)
   const stems = new Map<string, { word: string; count: number }>()
   for (const [word, count] of [...counts].sort((a, b) => b[1] - a[1])) {
     // Stemming is the costly part, and the rarer words would not be weighed.
     if (stems.size === 2 * WORDS_WEIGHED) break
     if (!isWord.test(word) || isStopWord(word, language)) continue
-    const stem = languageOfTerm(word, language)?.stem(word) ?? word
-    const known = stems.get(stem)
-    stems.set(stem, { word: known?.word ?? word, count: (known?.count ?? 0) + count })
+    const stem = stemOf.get(word) ?? languageOfTerm(word, language)?.stem(word) ?? word
+    stemOf.set(word, stem)
+    const earlier = stems.get(stem)
+    stems.set(stem, { word: earlier?.word ?? word, count: (earlier?.count ?? 0) + count })
   }
   const frequent = [...stems].sort((a, b) => b[1].count - a[1].count).slice(0, WORDS_WEIGHED)
   const rarities = await rarityOf(frequent.map(([, { word }]) => word))

@@ -99,12 +99,20 @@ export function blockFor(blocks: readonly DictionaryBlock[], term: Uint8Array): 
 }
 
 const TERMS_PER_RESTART = 64
-/** Built on a block's first look-up and freed with it, so the stored format needs none. */
-const knownRestarts = new WeakMap<Uint8Array, Restart[]>()
+const noTerm = new Uint8Array()
+/**
+ * Built in memory and freed with their block, so the stored format needs none. Building them costs several scans, and a search of a
+ * large library uses most blocks only once. So the first look-up only leaves a null here.
+ */
+const knownRestarts = new WeakMap<Uint8Array, Restart[] | null>()
 
 /** The last known place in the block before `term` and all terms that start with it. */
 export function restartBefore(bytes: Uint8Array, block: DictionaryBlock, term: Uint8Array): Restart {
   let restarts = knownRestarts.get(bytes)
+  if (restarts === undefined) {
+    knownRestarts.set(bytes, null)
+    return { at: 0, previous: noTerm, postings: block.postings, positions: block.positions }
+  }
   if (!restarts) {
     const cursor = new DictionaryCursor(bytes, block)
     restarts = [cursor.restart()]
