@@ -160,6 +160,19 @@ describe('an assistant', () => {
     expect(few).toBeLessThan(all / 2)
   })
 
+  it('gets the newest reply of a busy thread without loading the others', async () => {
+    const newest = () => replies({ post: posts[0], limit: 1 })
+    await newest()
+    const before = await rowsFor(ada, newest)
+    for (let n = 0; n < 30; n++) {
+      aheadMs += 10
+      await ada.call('feed.reply', { id: posts[0], text: `Busy ${n}` })
+    }
+    await settled(ada, bo)
+    expect((await newest()).items).toMatchObject([{ text: 'Busy 29' }])
+    expect(await rowsFor(ada, newest)).toBeLessThan(before + 30)
+  })
+
   it('pauses the work that runs while the node is idle', async () => {
     await vi.waitUntil(() => !foreground.isBusy())
     await replies({ limit: 1 })

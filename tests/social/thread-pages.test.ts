@@ -41,6 +41,13 @@ it.each([
   expect(pages.flatMap(({ replies }) => replies)).toEqual((await ada.call('feed.thread', { id })).replies)
 })
 
+it.each([1, 2, 5])('gives the replies newest first in pages of %i', async (limit) => {
+  const { id } = await thread()
+  const pages = [await ada.call('feed.thread', { id, limit, newest: true })]
+  while (pages.at(-1).next) pages.push(await ada.call('feed.thread', { id, limit, newest: true, cursor: pages.at(-1).next }))
+  expect(pages.flatMap(textsOf)).toEqual(['5', '4', '3', '2', '1'])
+})
+
 it('continues after edits, a deletion of the page’s last reply and a new reply', async () => {
   const { id, first } = await thread()
   const { next: cursor } = await ada.call('feed.thread', { id, limit: 2 })

@@ -2,7 +2,7 @@
  * The MCP tools for what other people shared. Each call reads the posts as they are now, so a revoked or expired one is gone
  * at once. Everything that others wrote is marked, and loses the tags to which agent programs give authority.
  */
-import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
+import { type FeedItem, MAX_THREAD_PAGE, type Reply } from '../../contract/api/social/feed.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, PostUnit } from '../../contract/social/post.ts'
@@ -109,9 +109,26 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     return plain(bestFix(texts, query, (text) => text))
   }
 
+  /** At least `count` replies if the thread has as many, newest first. Error: `not-found`. */
+  async function newestReplies(id: string, count: number): Promise<ReplyInPost[]> {
+    const found: ReplyInPost[] = []
+    const limit = Math.min(count, MAX_THREAD_PAGE)
+    let cursor: string | undefined
+    let source: ReplyInPost['source'] | undefined
+    do {
+      const { post, replies, next } = await call('feed.thread', { id, newest: true, limit, cursor })
+      if (!mayReadReplies(post)) throw new VivimError('not-found')
+      source ??= sourceOf(post)
+      for (const reply of replies) found.push({ reply, postTitle: post.content.title, source })
+      cursor = next ?? undefined
+    } while (cursor && found.length < count)
+    return found
+  }
+
   /** The user's newest shares that have replies, ordered by their latest reply. Muting can hide that reply, and the share then comes first. */
   async function recentThreads(): Promise<{ id: string; latest: number }[]> {
-    const { items } = await call('feed.list', { person: (await call('account.get', {})).did, limit: RECENT_SHARES })
+    const { did } = await call('account.get', {})
+    const { items } = await call('feed.list', { person: did, cards: true, limit: RECENT_SHARES })
     return items
       .filter((post) => post.replies > 0 && mayReadReplies(post))
       .map(({ id, lastReply }) => ({ id, latest: lastReply?.published ?? Number.MAX_SAFE_INTEGER }))
@@ -169,10 +186,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
       for (const { id, latest } of threads) {
         // One reply beyond the page shows that there is another page.
         if ((found[end]?.reply.published ?? -Infinity) > latest) break
-        const { post, replies } = await call('feed.thread', { id })
-        if (!mayReadReplies(post)) throw new VivimError('not-found')
-        const source = sourceOf(post)
-        found.push(...replies.map((reply) => ({ reply, postTitle: post.content.title, source })))
+        found.push(...(await newestReplies(id, end + 1)))
         found.sort((a, b) => b.reply.published - a.reply.published || a.reply.post.localeCompare(b.reply.post))
       }
       const page = found.slice(start, end)

@@ -268,14 +268,15 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         const total = (await timeline.count(account, lists.person(query.person))) - closed.length
         return { ...withoutKnown(await views.list(account, query), known), total }
       },
-      'feed.thread': ifOpen(async ({ id, stored, cursor, limit }, { account }) => {
+      'feed.thread': ifOpen(async ({ id, stored, cursor, limit, newest }, { account }) => {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         if (!stored && !cursor) await refreshThread(account, post)
         const position = await posts.positionIn(account, post)
         const muted = await context.records(account).get(mutedThreads, post.id)
         const item = await itemOf(account, post.id)
         if (!cursor && !limit) return { post: item, replies: await views.replies(account, post.id), muted, position }
-        return { post: item, ...(await views.replyPage(account, post.id, cursor, limit ?? THREAD_PAGE)), muted, position }
+        const page = await views.replyPage(account, post.id, { cursor, limit: limit ?? THREAD_PAGE, newest })
+        return { post: item, ...page, muted, position }
       }),
       'feed.reply': ifOpen(
         async ({ id, text, quote, unit, key, written }, { account }) =>

@@ -2,20 +2,16 @@
 import { type feed, MAX_COUNTED_POSTS } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Handler } from '../../contract/method.ts'
+import type { Handler, Output } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { FeedDeps } from './deps.ts'
 import { isClosed, isExpired } from './rules.ts'
 import { lists } from './timeline.ts'
 
-export function countPosts({
-  context,
-  circles,
-  responses,
-  sharing,
-  timeline,
-}: FeedDeps): Handler<(typeof feed)['feed.count-posts']> {
+type CountPosts = (typeof feed)['feed.count-posts']
+
+export function countPosts({ context, circles, responses, sharing, timeline }: FeedDeps): Handler<CountPosts> {
   async function canRead(account: Did, post: StoredPost, who: string): Promise<boolean> {
     if (who === account) return true
     if (post.author === account) return (await sharing.authorize(account, post.id, who, 'view')).allowed
@@ -29,7 +25,12 @@ export function countPosts({
     const who = person ?? account
     const list = circle ? lists.circle(circle) : lists.person(account)
     const closed = await closedPosts(scope)
-    const counts = { readable: 0, written: 0, replies: 0 }
+    const written: string[] = []
+    let readable = 0
+    async function counted(hasOlder: boolean): Promise<Output<CountPosts>> {
+      const replies = await responses.replyCounts(account, written)
+      return { readable, written: written.length, replies: replies.reduce((sum, count) => sum + count, 0), hasOlder }
+    }
     let cursor: string | undefined
     let seen = 0
     do {
@@ -37,15 +38,13 @@ export function countPosts({
       for (const post of rows.flatMap(({ entry }) => entry?.post ?? [])) {
         // A post that is closed to the caller must not affect the answer, so it does not use up the limit.
         if (isClosed(post, closed) || isExpired(post, context.clock.now())) continue
-        if (++seen > MAX_COUNTED_POSTS) return { ...counts, hasOlder: true }
+        if (++seen > MAX_COUNTED_POSTS) return await counted(true)
         if (post.audience === 'public') continue
-        if (post.author === who) {
-          counts.written++
-          counts.replies += await responses.count(account, post.id, 'reply')
-        } else if (await canRead(account, post, who)) counts.readable++
+        if (post.author === who) written.push(post.id)
+        else if (await canRead(account, post, who)) readable++
       }
       cursor = rows.at(-1)?.next ?? undefined
     } while (cursor)
-    return { ...counts, hasOlder: false }
+    return await counted(false)
   }
 }

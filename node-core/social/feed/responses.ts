@@ -126,12 +126,19 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     (await records(account).count(loggedResponses, `${post} ${kind}`)) +
     (await cache.count(account, { group: `${post} ${kind}` }))
 
+  async function countGroups(account: Did, groups: readonly string[]): Promise<{ logged: number[]; all: number[] }> {
+    const [logged, cached] = await Promise.all([
+      unlessEmpty(records(account).isEmpty(loggedResponses), () => records(account).countMany(loggedResponses, groups)),
+      unlessEmpty(cache.isEmpty(account), () => cache.countMany(account, groups)),
+    ])
+    return { logged, all: groups.map((_, n) => (logged[n] ?? 0) + (cached[n] ?? 0)) }
+  }
+
   /** Loads the responses shown on each post's card, in a fixed number of queries. */
   async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
     const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
-    const [logged, cached, reported] = await Promise.all([
-      unlessEmpty(records(account).isEmpty(loggedResponses), () => records(account).countMany(loggedResponses, groups)),
-      unlessEmpty(cache.isEmpty(account), () => cache.countMany(account, groups)),
+    const [{ logged, all }, reported] = await Promise.all([
+      countGroups(account, groups),
       unlessEmpty(totals.isEmpty(account), () => totals.getMany(account, posts)),
     ])
     // The account's own reactions are always in the log, so they are looked for only where it has some.
@@ -140,7 +147,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
       ...(logged[3 * n + 2] ? [reactionId('reshare', post, account)] : []),
     ])
     const own = new Set((await records(account).getMany(loggedResponses, ownIds)).map((found) => found && groupOf(found)))
-    const counted = (n: number): number => (logged[n] ?? 0) + (cached[n] ?? 0)
+    const counted = (n: number): number => all[n] ?? 0
     return posts.map((post, n) => ({
       replies: counted(3 * n),
       likes: Math.max(counted(3 * n + 1), reported[n]?.likes ?? 0),
@@ -165,6 +172,10 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     discard: cache.delete,
     forgetAuthor: cache.deleteGroup,
     count,
+    async replyCounts(account: Did, posts: readonly string[]): Promise<number[]> {
+      const groups = posts.map((post) => `${post} reply`)
+      return (await countGroups(account, groups)).all
+    },
     /** The counts that others may learn. */
     async reactions(account: Did, post: string) {
       const likes = await count(account, post, 'like')

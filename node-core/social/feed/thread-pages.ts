@@ -18,14 +18,20 @@ export function lastNotableOf(replies: readonly StoredReply[], outcome: string |
   )
 }
 
+export interface ThreadPage {
+  cursor: string | undefined
+  limit: number
+  /** Lists the newest reply first. */
+  newest?: boolean | undefined
+}
+
 /** The ids of the replies after `cursor`. Error: `bad-request` for a malformed cursor. */
 export function pageAfter(
   cursors: readonly Cursor[],
-  cursor: string | undefined,
-  limit: number,
+  { cursor, limit, newest }: ThreadPage,
 ): { ids: string[]; next: Cursor | null } {
   if (cursor && !cursorPattern.test(cursor)) throw new VivimError('bad-request', 'The cursor is not valid.')
-  const rest = cursors.filter((one) => one > (cursor ?? ''))
+  const rest = newest ? cursors.filter((one) => !cursor || one < cursor).reverse() : cursors.filter((one) => one > (cursor ?? ''))
   return {
     ids: rest.slice(0, limit).map((one) => one.slice(TIME_DIGITS + 1)),
     next: rest.length > limit ? (rest[limit - 1] ?? null) : null,

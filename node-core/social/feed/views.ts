@@ -16,7 +16,7 @@ import { passagesOf } from './passages.ts'
 import { isEditable, isReply, isShareable, outcomeId, type StoredReply } from './responses.ts'
 import { belongsInLibrary, isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
 import { createStats, type PostStats } from './stats.ts'
-import { pageAfter } from './thread-pages.ts'
+import { pageAfter, type ThreadPage } from './thread-pages.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
 /** A page ends early, with a cursor, after skipping this many hidden posts. */
@@ -292,12 +292,12 @@ export function createViews(deps: FeedDeps) {
     async replyPage(
       account: Did,
       post: string,
-      cursor: string | undefined,
-      limit: number,
-    ): Promise<{ replies: Reply[]; next: Cursor | null; hasNotableLater: boolean }> {
+      page: ThreadPage,
+    ): Promise<{ replies: Reply[]; next: Cursor | null; hasNotableLater?: boolean }> {
       const [stats] = await statsOf(account, [post])
-      const { ids, next } = pageAfter(stats?.cursors ?? [], cursor, limit)
+      const { ids, next } = pageAfter(stats?.cursors ?? [], page)
       const replies = await shownReplies(account, post, (await responses.getMany(account, ids)).filter(isReply))
+      if (page.newest) return { replies, next }
       return { replies, next, hasNotableLater: next !== null && (stats?.lastNotable ?? '') > next }
     },
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),

@@ -13,6 +13,7 @@ export const MAX_REPLY_LENGTH = 5000
 export const MAX_PINS = 10
 /** `feed.count-posts` must check each post's readers, so it stops here. */
 export const MAX_COUNTED_POSTS = 200
+export const MAX_THREAD_PAGE = 200
 
 export const feedItem = post
   .omit({ key: true })
@@ -209,10 +210,11 @@ export const feed = defineMethods({
       limit: z
         .int()
         .min(1)
-        .max(200)
+        .max(MAX_THREAD_PAGE)
         .optional()
         .describe('Replies per page. Without `limit` and `cursor`, all replies are returned.'),
       cursor: cursor.optional().describe('From `next`. The default page has 50 replies, and the author’s node is not asked.'),
+      newest: z.boolean().optional().describe('With `limit` or `cursor`: true lists the replies newest first.'),
     }),
     output: z.object({
       post: feedItem,
@@ -221,7 +223,9 @@ export const feed = defineMethods({
       hasNotableLater: z
         .boolean()
         .optional()
-        .describe('Whether a later page has the outcome, a reply that quotes a passage, or an answer to such a reply.'),
+        .describe(
+          'Without `newest`: whether a later page has the outcome, a reply that quotes a passage, or an answer to such a reply.',
+        ),
       muted: z.boolean().optional(),
       position: z.object({ index: count, above }).optional().describe('From `feed.set-position`, moved along with later edits.'),
     }),

@@ -53,7 +53,7 @@ function valuesOf({ conversation, message, unit, project, note, run, circle, cha
 }
 
 function reads(account: Account): Call[] {
-  const { circle, chat, posts, conversation, chatMessage } = account
+  const { circle, chat, posts, conversation, chatMessage, friend } = account
   const special: Record<string, object> = {
     'chats.position': { message: chatMessage },
     'related.list': { conversation },
@@ -69,6 +69,8 @@ function reads(account: Account): Call[] {
     ['feed.list', { cards: true, circle }, 'feed.list of a circle'],
     ['feed.library', { circle, order: 'likes' }, 'feed.library by likes'],
     ['feed.thread', { id: posts[1], limit: 50 }, 'feed.thread, busy'],
+    ['feed.count-posts', { person: friend.did }, 'feed.count-posts before a block'],
+    ['feed.count-posts', { circle, person: friend.did }, 'feed.count-posts before a removal'],
     ['chats.messages', { chat }, 'chats.messages of a chat'],
     ['conversations.remains', { conversations: [conversation] }],
     ['conversations.outcomes', { conversations: [conversation] }],
