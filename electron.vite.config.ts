@@ -86,6 +86,12 @@ const withoutFilePatterns = {
  */
 const chunkGroups = [
   { name: 'start', tags: ['$initial' as const] },
+  // What the library shares with the feed, so that neither waits for the other.
+  {
+    name: 'common',
+    test: /[\\/](?:strip-markdown\.ts|social[\\/]person\.tsx|overlays[\\/]confirm\.tsx|(?:arrow-left|ellipsis|square)\.mjs)$/,
+  },
+  { name: 'library', test: /[\\/]screens[\\/]library[\\/]library\.tsx$/ },
   // What chooses the feed as the first screen, and what the feed shares with the next group, which it must not wait for.
   {
     name: 'news',

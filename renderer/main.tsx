@@ -17,6 +17,7 @@ import { browserName, takeSecret } from './app/session/location.ts'
 import { createSession, isErasing } from './app/session/session.ts'
 import type { StoredSession } from './app/session/session-key.ts'
 import { receiveShares } from './app/share-target.ts'
+import { mayStartAtFeed } from './app/shell/start-page.ts'
 import { clearEntryPositions } from './app/tab-positions.ts'
 import { createClient, type Fetch } from './client.ts'
 import { createConnection } from './connection/connection.ts'
@@ -28,6 +29,7 @@ import type { PendingPairing } from './device/pairing.ts'
 import { loadMessages } from './messages/index.ts'
 import { createWorkerInstaller } from './offline/install.ts'
 import { createOffline } from './offline/offline.ts'
+import { lazyLibrary } from './screens/library/library-part.ts'
 import { storeInIndexedDb } from './stored-value.ts'
 import '../node-core/view/styles/tokens.css'
 import '../node-core/view/styles/base.css'
@@ -68,6 +70,8 @@ async function start(): Promise<void> {
     render(<LinkViewer fetch={send} random={random} now={now} language={keeper.current.language} />)
     return
   }
+  // The library loads beside the catalogue, unless that could delay the feed. A failure shows when it is used.
+  if (!mayStartAtFeed(location.pathname, keeper.current)) lazyLibrary.begin().catch(() => {})
   const show = (reach: Pick<ComponentProps<typeof App>, 'session' | 'client' | 'offline'>) =>
     render(<App {...reach} host={host} keeper={keeper} drafts={drafts} now={now} random={random} />)
   if (host.access) {

@@ -1,9 +1,9 @@
 /** Maps URLs to screens. URLs contain only ids and screen names, never library content. */
-import { lazy } from 'react'
+import { type ComponentProps, lazy } from 'react'
 import { Redirect, Route, Switch } from 'wouter'
 import { Loading } from '../components/loading.tsx'
 import { lazyThread } from '../screens/feed/thread-part.ts'
-import { Library } from '../screens/library/library.tsx'
+import { lazyLibrary } from '../screens/library/library-part.ts'
 import { lazyComponent } from './lazy-component.tsx'
 
 const Search = lazy(() => import('../screens/search/search.tsx'))
@@ -37,19 +37,21 @@ const ShareReader = lazy(() => import('../screens/shares/share-reader.tsx'))
 
 const library = /^\/(?:c\/(?<conversation>[^/]+)\/?|overview)?$/
 
+/** The frame's own code and requests wait for the first screen's content. */
+const firstScreenLoading = (
+  <div data-deferred>
+    <Loading />
+  </div>
+)
+
+const Library = (props: ComponentProps<typeof lazyLibrary.Part>) => <lazyLibrary.Part {...props} meanwhile={firstScreenLoading} />
+
 export const Routes = () => (
   <Switch>
     {/* A single route keeps the list mounted while conversations open. */}
     <Route path={library}>{({ conversation }) => <Library conversation={conversation} />}</Route>
     <Route path="/feed">
-      {/* The frame's own code and requests wait for the first cards. */}
-      <Feed
-        meanwhile={
-          <div data-deferred>
-            <Loading />
-          </div>
-        }
-      />
+      <Feed meanwhile={firstScreenLoading} />
     </Route>
     <Route path="/notifications" component={Notifications} />
     <Route path="/people" component={People} />

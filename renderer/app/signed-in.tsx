@@ -12,6 +12,7 @@ import { useWarmUpSearch } from '../queries/library/search.ts'
 import { AppQueryClient } from '../queries/query-client.ts'
 import { createWrites, WritesContext } from '../queries/writes.ts'
 import { prefetchHome } from '../screens/library/home/prefetch.ts'
+import { lazyLibrary } from '../screens/library/library-part.ts'
 import { ClientProvider } from './client-context.tsx'
 import { useClock } from './clock.tsx'
 import { createRegistry, RegistryProvider } from './commands/command-registry.ts'
@@ -122,7 +123,7 @@ export function SignedIn({ client }: { client: Client }) {
         <LiveProvider value={live}>
           <WritesContext value={writes}>
             <ToastProvider standing={<FailedReads />}>
-              {!alone && <PreloadPalette />}
+              {!alone && <Preload />}
               {path === '/search' && <WarmUpSearch />}
               <UpdatePrompt />
               <RegistryProvider value={registry}>
@@ -164,8 +165,9 @@ function WarmUpSearch() {
   return null
 }
 
-/** Preloads the palette so it opens instantly. */
-function PreloadPalette() {
+/** Preloads the library and the palette, so that they open instantly. */
+function Preload() {
+  usePreload(lazyLibrary.begin, 0)
   usePreload(lazyPalette.begin, preloadDelayMs)
   return null
 }

@@ -7,12 +7,18 @@ import { pack } from '../../renderer/messages/packed.ts'
 
 const catalogue = /\/renderer\/messages\/(\w+)\/index\.ts(\?rest)?$/
 const componentImport = /(?<!typeof )\bimport\('([^']+\.tsx)'\)/g
-/** The components that are loaded on demand before the feed's first card. */
-const feedParts = ['screens/feed/feed.tsx', 'app/shell/news-start.tsx', 'app/shell/coming-back.tsx', 'app/shell/circle-links.tsx']
+/** The components that are loaded on demand before the first screen shows. */
+const firstParts = [
+  'screens/library/library.tsx',
+  'screens/feed/feed.tsx',
+  'app/shell/news-start.tsx',
+  'app/shell/coming-back.tsx',
+  'app/shell/circle-links.tsx',
+]
 
-/** The source of what can run before the rest is loaded: the entry and `feedParts` with their imports, and all that is no component. */
+/** The source of what can run before the rest is loaded: the entry and `firstParts` with their imports, and all that is no component. */
 function firstSources(/** @type {string} */ renderer) {
-  const paths = new Set(['main.tsx', ...feedParts].map((path) => join(renderer, path)))
+  const paths = new Set(['main.tsx', ...firstParts].map((path) => join(renderer, path)))
   for (const path of paths)
     for (const [, target = ''] of readFileSync(path, 'utf8').matchAll(
       /^(?:import|export) (?!type )[^']*from '(\.[^']+\.tsx?)'/gm,
@@ -55,9 +61,9 @@ export const splitMessages = /** @type {const} */ ({
   /** @param {string} code @param {string} id */
   transform(code, id) {
     if (!/\/renderer\/.*\.tsx?$/.test(id) || id.includes('/node_modules/')) return undefined
-    const isFeedPart = (/** @type {string} */ target) =>
-      feedParts.some((part) => posix.join(posix.dirname(id), target).endsWith(`/renderer/${part}`))
-    const changed = code.replaceAll(componentImport, (call, target) => (isFeedPart(target) ? call : `withAllMessages(${call})`))
+    const isFirstPart = (/** @type {string} */ target) =>
+      firstParts.some((part) => posix.join(posix.dirname(id), target).endsWith(`/renderer/${part}`))
+    const changed = code.replaceAll(componentImport, (call, target) => (isFirstPart(target) ? call : `withAllMessages(${call})`))
     return changed === code ? undefined : `import { withAllMessages } from '/messages/index.ts';${changed}`
   },
 })

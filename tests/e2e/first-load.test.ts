@@ -63,6 +63,13 @@ it('loads at most 250 KB of script before the library is shown', async () => {
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(most)
 })
 
+it('loads the library’s code while the session starts', async () => {
+  await using page = await (await browser.newContext({ locale: 'en' })).newPage()
+  await page.route('**/api/**', () => {})
+  const link = (await machine.done(['link'])).stdout.trim()
+  await Promise.all([page.waitForRequest(/\/assets\/library-[^/]*\.js$/), page.goto(link, { waitUntil: 'commit' })])
+})
+
 it('preloads no script before the list’s rows when rendering is slow', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => {
@@ -100,15 +107,16 @@ it('shows a conversation less than 200 ms after the reader’s code has loaded',
   expect(waited).toBeLessThan(200)
 })
 
-// If the card does not appear, a module that the feed shares with a later group belongs in `news` (electron.vite.config.ts).
-it('shows the feed with at most 1.1 MB of script while all other script is held back', async () => {
+// If the card does not appear, a module that the feed shares with another group belongs in `common` or `news`
+// (electron.vite.config.ts).
+it('shows the feed with at most 1 MB of script while all other script is held back', async () => {
   const { call } = socketClient(socketOf(machine), undefined)
   await call('profile.set', { handle: 'ada' })
   await call('shares.create', { items: [], comment: 'Good evening', policy: { public: true } })
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))
   // Each name passes once, so the second part of the catalogue does not.
-  const names = new Set(['index', 'rolldown-runtime', 'en', 'packed', 'news', 'feed'])
+  const names = new Set(['index', 'rolldown-runtime', 'en', 'packed', 'common', 'news', 'feed'])
   let bytes = 0
   await page.route(/\/assets\/.*\.js$/, async (route) => {
     const { pathname } = new URL(route.request().url())
@@ -122,5 +130,5 @@ it('shows the feed with at most 1.1 MB of script while all other script is held 
   const link = new URL((await machine.done(['link'])).stdout.trim())
   await page.goto(`${link.origin}/feed${link.hash}`, { waitUntil: 'commit' })
   await page.locator('article[data-post]', { hasText: 'Good evening' }).getByRole('button', { name: 'Post menu' }).waitFor()
-  expect(bytes).toBeLessThanOrEqual(1_100_000)
+  expect(bytes).toBeLessThanOrEqual(1_000_000)
 })

@@ -36,7 +36,7 @@ const preloadComponents = async () => {
 }
 
 /** The home, the reader or another `page`, with the list in the sidebar. In a narrow window, the list is a page of its own. */
-export function Library({ conversation, page }: { conversation?: string | undefined; page?: ReactNode }) {
+export default function Library({ conversation, page }: { conversation?: string | undefined; page?: ReactNode }) {
   const text = useText()
   const [{ welcomed }, prefer] = usePreference()
   const { data: status, isPending: statusPending } = useStatus()

@@ -4,8 +4,6 @@ import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
-import { sources } from '../../../../node-core/contract/content.ts'
-import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -17,14 +15,13 @@ import { isFolded } from '../entries.ts'
 import css from './agents-work.module.css'
 import { type Day, daysOf, firstDays, midnight } from './days.ts'
 import home from './home.module.css'
+import { latestSessions } from './lists.ts'
 import { ShortList, TitleOf } from './section.tsx'
 
-const PAGE = 30
 /** Pages are loaded unasked only up to this many sessions. */
 const MAX_UNASKED = 300
 const DAYS_PER_PRESS = 3
 
-export const latestSessions = { source: sources.filter(isAgentSession), archived: false, limit: PAGE }
 export const useSessions = () => usePages(conversations['conversations.list'], latestSessions)
 
 interface Props {

@@ -1,10 +1,10 @@
 /** The home's lists of chats. Each shows its first question, because a service's title says little. */
+
 import { useIntl } from 'react-intl'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
-import { type Source, sources } from '../../../../node-core/contract/content.ts'
+import type { Source } from '../../../../node-core/contract/content.ts'
 import { DAY } from '../../../../node-core/contract/durations.ts'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
-import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useSettled } from '../../../app/preload.ts'
@@ -17,6 +17,7 @@ import { useFirstWords } from '../../../queries/library/first-words.ts'
 import { readableSnippet } from '../../search/readable-snippet.ts'
 import { isFolded } from '../entries.ts'
 import { midnight } from './days.ts'
+import { latestChats } from './lists.ts'
 import { Section, TitleOf } from './section.tsx'
 
 export interface Chat {
@@ -71,8 +72,6 @@ export function useChats(filters: {
   if (!data) return error ? [] : undefined
   return data.items.filter((one) => !isFolded(one)).map((one) => ({ ...one, conversation: one.id, time: lastMessageOf(one) }))
 }
-
-export const latestChats = { source: sources.filter((source) => !isAgentSession(source)), archived: false, limit: 5 }
 
 /** Chats of a year ago, without those that are `shown` already. */
 export function PastChats({ now, shown }: { now: number; shown: readonly Chat[] }) {

@@ -26,8 +26,9 @@ import { useStatus } from '../../../queries/status.ts'
 import { isFolded } from '../entries.ts'
 import { SampleOffer } from '../sample-offer.ts'
 import { AgentsWork, useSessions } from './agents-work.tsx'
-import { Chats, latestChats, PastChats, useChats } from './chats.tsx'
+import { Chats, PastChats, useChats } from './chats.tsx'
 import css from './home.module.css'
+import { firstStars, latestChats } from './lists.ts'
 import { Section, TitleOf } from './section.tsx'
 import { StaleSources } from './stale-sources.tsx'
 import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
@@ -38,8 +39,6 @@ const FromFriends = lazy(() => import('./from-friends.tsx'))
 const DeviceDrafts = lazy(() => import('../../../components/social/device-drafts.tsx'))
 const WaitingDrafts = lazy(() => import('../../../components/social/waiting-drafts.tsx'))
 const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
-
-export const firstStars = 3
 
 /**
  * The day's page: what waits for the user, then their sessions and chats, the newer first. Beside it is what to come back to.

@@ -7,11 +7,9 @@ import type { Client } from '../../../client.ts'
 import { pagesOptions, readOptions } from '../../../queries/api.ts'
 import { recentlyRead } from '../../../queries/library/bookmarks.ts'
 import { listOptions } from '../../../queries/library/conversations.ts'
-import { latestSessions } from './agents-work.tsx'
-import { latestChats } from './chats.tsx'
-import { firstStars } from './home.tsx'
+import { firstStars, latestChats, latestSessions } from './lists.ts'
 
-/** Asks for the list and the home before the app's first render, so that the node answers meanwhile. */
+/** Asks for the list and the home before their first render, so that the node answers meanwhile. */
 export function prefetchHome(queries: QueryClient, client: Client): void {
   void queries.prefetchQuery(listOptions(client.call, queries, { archived: false }, 'updated', () => 0))
   void queries.prefetchInfiniteQuery(pagesOptions(client, conversations['conversations.list'], latestSessions))

@@ -1,0 +1,3 @@
+import { lazyComponent } from '../../app/lazy-component.tsx'
+
+export const lazyLibrary = lazyComponent(() => import('./library.tsx'))
