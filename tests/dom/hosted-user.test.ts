@@ -26,6 +26,18 @@ it('omits the server’s listening address from the Status page', async () => {
   expect(document.body.textContent).not.toContain('Access to your library')
 })
 
+it.each(['network', 'status'])('does not call the server “this computer” on the %s page', async (page) => {
+  await openApp(bo, `/settings/${page}`)
+  await shows('Friends outside this server can’t reach you yet')
+  await loaded()
+  expect(screen.getByRole('main').textContent).not.toMatch(/this computer/i)
+})
+
+it('has a hosted user’s wording for each message of the overview that says “this computer”', () => {
+  const ids = Object.keys(english).filter((id) => id.startsWith('overview.') && /this (computer|one)/i.test(english[id]))
+  expect(ids.filter((id) => !(id.replace('overview.', 'overview.hosted.') in english))).toEqual([])
+})
+
 it('gets no address on the operator’s own network in the overview', async () => {
   expect(JSON.stringify(await ada.call('overview.get', {}))).toContain(`"address":"${ada.url}`)
   expect(JSON.stringify(await bo.call('overview.get', {}))).not.toContain(`"address":"${ada.url}`)

@@ -69,6 +69,16 @@ it('says that friends cannot reach a node whose relay is down', async () => {
   expect(await axeFindings(top())).toEqual([])
 })
 
+it('fills only the button that adds another route while the relay is down', async () => {
+  await open('relayDown', 'Friends can’t reach you: your relay isn’t answering')
+  await shows('That adds ways to reach you that don’t need your relay.', top())
+  await loaded()
+  const filled = within(screen.getByRole('main'))
+    .getAllByRole('button')
+    .filter(({ className }) => className.includes('primary'))
+  expect(filled.map(({ textContent }) => textContent)).toEqual(['Connect over the internet'])
+})
+
 it('stops saying that friends reach a node which no longer responds', async () => {
   const node = await open('tunnel', 'Friends reach you at your web address')
   await node.stop()

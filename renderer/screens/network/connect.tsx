@@ -57,13 +57,14 @@ export function ConnectOverInternet({ offerOnly = false }: { offerOnly?: boolean
   const { mode, ipfs, reach, state } = status
   const isTrying = mode === 'internet' && (ipfs || mailboxes?.enabled === true) && state !== 'failed'
   const isConnected = reach === 'internet'
+  const replacesRelay = headline === 'relay-down' || headline === 'relay-refused'
   const offer = (
     <>
-      {offerOnly && <p>{text('overview.offer')}</p>}
+      {offerOnly && <p>{text(replacesRelay ? 'overview.offer.without-relay' : 'overview.offer')}</p>}
       <ConnectConsent />
       <div>
         <ActionButton
-          kind={reach === 'none' ? 'primary' : 'plain'}
+          kind={reach === 'none' || (offerOnly && replacesRelay) ? 'primary' : 'plain'}
           label={text('friends.connect')}
           action={connectOverInternet}
         />

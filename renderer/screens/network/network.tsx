@@ -202,6 +202,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
       <Disclosure title={text('social.network.relays')} isSet={hasOwnRelays(status)}>
         <Form
           keep
+          kind="plain"
           submit={text('social.save')}
           action={(call, field, data) =>
             call(network['network.configure'], {
@@ -224,6 +225,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
       <Disclosure title={text('social.network.doctor')}>
         <Form
           keep
+          kind="plain"
           submit={text('social.check')}
           action={(call, field) => call(delivery['delivery.diagnose'], { host: field('host') })}
           reload={false}

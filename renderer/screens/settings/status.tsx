@@ -15,6 +15,7 @@ import { useOtherNodes } from '../../queries/nodes.ts'
 import { useOverview } from '../../queries/overview.ts'
 import { useProblems } from '../../queries/problems.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
+import { useOverviewText } from '../network/overview/text.ts'
 import { DamageRepair } from './data/damage.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
 import { UpdatesPart } from './desktop/updates.tsx'
@@ -73,6 +74,7 @@ function StatusFacts({ status }: { status: Status }) {
   const keychain = useKeychainName(status.keychain)
   const { data: nodes } = useOtherNodes()
   const { data: node } = useOverview()
+  const overviewText = useOverviewText()
   // A hosted user is not told where the server listens.
   const hosted = useIsHostedUser()
   const { account, imports, integrity, reach, address, version, started } = status
@@ -80,7 +82,7 @@ function StatusFacts({ status }: { status: Status }) {
     <Facts>
       {node && (
         <Fact name={text('friends.reach')}>
-          <Link href="/settings/network">{text(`overview.headline.${node.headline}`, { name: node.home ?? '' })}</Link>
+          <Link href="/settings/network">{overviewText(`overview.headline.${node.headline}`, { name: node.home ?? '' })}</Link>
         </Fact>
       )}
       {!hosted && (

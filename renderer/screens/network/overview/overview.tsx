@@ -1,16 +1,17 @@
 /** The top of the Network page: how friends reach the user, the picture, and one row for each part of the node. */
 import { CircleAlert, CircleCheck, Info, type LucideIcon } from 'lucide-react'
 import { type NodeOverview, rowNames, type Tone } from '../../../../node-core/contract/api/overview.ts'
-import { useText } from '../../../app/language/language.tsx'
 import { useReachable } from '../../../app/live-context.tsx'
 import { Pending } from '../../../components/social/controls.tsx'
 import { OwnTrouble } from '../../../components/social/why-waiting.tsx'
 import type { MessageId } from '../../../messages/shape.ts'
+import { useRole } from '../../../queries/hosting.ts'
 import { useOverview } from '../../../queries/overview.ts'
 import { ConnectOverInternet } from '../connect.tsx'
 import css from './overview.module.css'
 import { Picture } from './picture.tsx'
 import { OverviewRow, type RowActions } from './row.tsx'
+import { useOverviewText } from './text.ts'
 
 const icons: Readonly<Record<Tone, LucideIcon>> = { good: CircleCheck, neutral: Info, warning: CircleAlert }
 
@@ -27,10 +28,12 @@ function consequencesOf({ headline, tone, rows: { server, mail } }: NodeOverview
 }
 
 export function Overview(actions: RowActions) {
-  const text = useText()
+  const text = useOverviewText()
   const { data: node, error } = useOverview()
   const isCurrent = useReachable()
-  if (!node) return <Pending error={error} />
+  // The wording depends on the role.
+  const role = useRole()
+  if (!node || role.isPending) return <Pending error={error} />
   const values = { name: node.home ?? '' }
   const tone = isCurrent ? node.tone : 'warning'
   const Icon = icons[tone]
