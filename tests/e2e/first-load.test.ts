@@ -70,6 +70,16 @@ it('loads the library’s code while the session starts', async () => {
   await Promise.all([page.waitForRequest(/\/assets\/library-[^/]*\.js$/), page.goto(link, { waitUntil: 'commit' })])
 })
 
+it('asks for the home’s data while the library’s code loads, once it knows that the feed has no news', async () => {
+  await using page = await (await browser.newContext({ locale: 'en' })).newPage()
+  await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, hadFriends: true })))
+  const release = await delayRequests(page, /\/assets\/library-[^/]*\.js$/)
+  const link = (await machine.done(['link'])).stdout.trim()
+  await Promise.all([page.waitForRequest(/\/api\/v1\/stars\?/), page.goto(link, { waitUntil: 'commit' })])
+  release()
+  await page.locator('[data-conversation]').waitFor()
+})
+
 it('preloads no script before the list’s rows when rendering is slow', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => {
