@@ -28,6 +28,12 @@ async function pinned(answer: string, more = {}) {
 const replyCards = () => screen.getAllByRole('article').filter((one) => !one.dataset['post'])
 const cardWith = async (text: string) => (await screen.findByText(text)).closest<HTMLElement>('article') as HTMLElement
 const editor = () => screen.findByRole<HTMLTextAreaElement>('textbox', { name: 'Edit your reply' })
+async function secondClick(name: string): Promise<void> {
+  const button = await screen.findByRole('button', { name })
+  button.focus()
+  button.dispatchEvent(new window.MouseEvent('click', { bubbles: true, detail: 2 }))
+  await loaded()
+}
 
 it('edits the user’s own reply, and marks it as edited', async () => {
   const { id } = await thread('Monday')
@@ -55,6 +61,21 @@ it('keeps an unsaved edit while the user is elsewhere, until Escape drops it', a
   await user.type(await editor(), '{Escape}')
   await shows('Monday')
   expect(await replyTexts(bo, id)).toEqual(['Any ideas?', 'Monday'])
+})
+
+it('keeps the editor open when the second click on Edit lands on Cancel', async () => {
+  await openApp(bo, `/post/${(await thread('Monday')).id}`)
+  await press('Edit')
+  await secondClick('Cancel')
+  expect(document.activeElement).toBe(screen.getByRole('textbox', { name: 'Edit your reply' }))
+})
+
+it('keeps the editor shut when the second click on Cancel lands on Edit', async () => {
+  await openApp(bo, `/post/${(await thread('Monday')).id}`)
+  await press('Edit')
+  await press('Cancel')
+  await secondClick('Edit')
+  expect(screen.queryByRole('textbox', { name: 'Edit your reply' })).toBeNull()
 })
 
 it('moves a pinned reply to the top of the thread, and back when it is unpinned', async () => {

@@ -187,7 +187,7 @@ function ReplyCard({
             <LikeButton isReply id={id} likes={reply.likes} liked={reply.liked} />
           )}
           {reply.editable && (
-            <Button kind="quiet" className={css.minor} onClick={() => change(reply.text)}>
+            <Button kind="quiet" className={css.minor} onClick={({ detail }) => detail > 1 || change(reply.text)}>
               {text('chat.edit')}
             </Button>
           )}

@@ -70,7 +70,8 @@ export function ReplyEditor({ reply, draft, change, close }: Props) {
       {reply.outcome && <p className={css.soft}>{text('posts.outcome.editing')}</p>}
       <ErrorNotice error={error} />
       <div className={discussion.buttons}>
-        <Button onClick={close}>{text('app.cancel')}</Button>
+        {/* This button appears where Edit was, so it gets the second click of a double click. */}
+        <Button onClick={({ detail }) => (detail > 1 ? field.current?.focus() : close())}>{text('app.cancel')}</Button>
         <Button kind="primary" type="submit" aria-busy={isPending}>
           {text('chat.edit.save')}
         </Button>
