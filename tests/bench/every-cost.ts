@@ -2,12 +2,13 @@
  * What every read of the API, the common writes, the everyday commands and the MCP tools cost, on an account with `--size` chats and
  * on one ten times as large. A cost is the CPU time of the node's threads until they are quiet, plus that of a command's own process.
  * It is the median of `--rounds` rounds after a first one. Each round also writes, so a cache that any write empties does not help.
+ * The two accounts take turns at each call, because a machine's speed drifts over minutes.
  * A call that the account has no data for is listed under `notMeasured`. Linux only.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { attempt } from '../../node-core/contract/attempt.ts'
-import { generateAccount } from './kit/every-cost/account.ts'
+import { type Account, generateAccount } from './kit/every-cost/account.ts'
 import { type Call, ownerCalls, toolCalls } from './kit/every-cost/calls.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
@@ -50,30 +51,30 @@ async function costOf(pid: number, work: () => Promise<unknown>): Promise<number
 
 const notMeasured = new Map<string, string>()
 
-/** Each call's cost in each round. */
-async function measure(chats: number): Promise<Map<string, number[]>> {
-  await using cleanup = new AsyncDisposableStack()
-  const account = await generateAccount(cleanup, chats, seed)
-  const costs = new Map<string, number[]>()
-  async function repeat(calls: readonly Call[], afterFirstRound: () => Promise<void>): Promise<void> {
-    for (let round = 0; round <= rounds; round++) {
-      for (const { name, run } of calls.filter((call) => !notMeasured.has(call.name)))
-        await costOf(account.pid, () => run(round)).then(
+await using cleanup = new AsyncDisposableStack()
+const accounts = [await generateAccount(cleanup, size, seed), await generateAccount(cleanup, 10 * size, seed)]
+/** For each account, each call's cost in each round. */
+const [usual, larger] = accounts.map(() => new Map<string, number[]>())
+
+async function measure(callsOf: (account: Account) => Call[], afterFirstRound: typeof quiet): Promise<void> {
+  const sides = [usual, larger].map((costs, at) => ({ costs, pid: accounts[at].pid, calls: callsOf(accounts[at]) }))
+  for (let round = 0; round <= rounds; round++) {
+    for (const [at, { name }] of sides[0].calls.entries())
+      for (const { costs, pid, calls } of notMeasured.has(name) ? [] : sides)
+        await costOf(pid, () => calls[at].run(round)).then(
           (ms) => costs.set(name, [...(costs.get(name) ?? []), ms]),
           (error: Error) => notMeasured.set(name, error.message.slice(0, 100)),
         )
-      say(`${chats} chats: round ${round}`)
-      await (round === 0 ? afterFirstRound() : quiet(account))
-    }
+    say(`Round ${round}`)
+    await Promise.all(accounts.map(round === 0 ? afterFirstRound : quiet))
   }
-  await quiet(account)
-  await repeat(ownerCalls(account), () => quiet(account))
-  // The tools come last: once it has an assistant, an idle node scans the library for credentials.
-  await repeat(toolCalls(account), () => afterIdleWork(account))
-  return costs
 }
 
-const [usual, larger] = [await measure(size), await measure(10 * size)]
+await Promise.all(accounts.map(quiet))
+await measure(ownerCalls, quiet)
+// The tools come last: once it has an assistant, an idle node scans the library for credentials.
+await measure(toolCalls, afterIdleWork)
+
 const rows = [...larger.keys()]
   .filter((name) => !notMeasured.has(name))
   .map((name) => {

@@ -65,7 +65,8 @@ function reads(account: Account): Call[] {
     .map(([name, { input }]) => [name, { ...inputFor(input, valuesOf(account)), ...special[name] }, name])
   const more = [
     ...['posts', 'messages', 'people', 'all'].map((scope) => ['search.find', { q: QUERY, in: scope }, `search.find in ${scope}`]),
-    ['conversations.list', { tag: ['topic0'] }, 'conversations.list by tag'],
+    // The smaller account has five chats with this tag.
+    ['conversations.list', { tag: ['topic0'], limit: 5 }, 'conversations.list by tag'],
     ['feed.list', { cards: true, circle }, 'feed.list of a circle'],
     ['feed.library', { circle, order: 'likes' }, 'feed.library by likes'],
     ['feed.thread', { id: posts[1], limit: 50 }, 'feed.thread, busy'],
