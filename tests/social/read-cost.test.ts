@@ -66,6 +66,37 @@ describe('an imported library', () => {
     expect(await rowsFor(ada, () => ada.call('imports.report', { import: run }))).toBeLessThan(CHATS / 2)
   })
 
+  /** SQLite's plans for the queries of conversations that `read` makes. */
+  async function plansFor(read: () => Promise<unknown>, ofQuery: RegExp): Promise<string> {
+    const { reader } = ada.context
+    using all = vi.spyOn(reader, 'all')
+    using one = vi.spyOn(reader, 'get')
+    await read()
+    const queries = [...all.mock.calls, ...one.mock.calls].filter(([sql]) => ofQuery.test(sql))
+    const plans = await Promise.all(queries.map(([sql, values]) => reader.all(`EXPLAIN QUERY PLAN ${sql}`, values)))
+    return plans
+      .flat()
+      .map(({ detail }) => detail)
+      .join('\n')
+  }
+
+  it.each([
+    ['status.get', /sum\(messages\)/],
+    ['storage.get', /length\(head\)/],
+    ['facets.get', /string_agg/],
+    ['sources.list', /AS latest/],
+  ])('answers %s without reading the rows of its chats', async (method, ofQuery) => {
+    const plans = await plansFor(() => ada.call(method, {}), ofQuery)
+    expect(plans).toContain('USING COVERING INDEX conversation_updated')
+    expect(plans).not.toMatch(/USING INDEX \w*conversation/)
+  })
+
+  it('lists the chats of some sources without sorting them all', async () => {
+    const plans = await plansFor(() => ada.call('conversations.list', { source: ['claude', 'chatgpt'] }), /^SELECT c\.\*/)
+    expect(plans).toContain('conversation_updated')
+    expect(plans).not.toContain('TEMP B-TREE')
+  })
+
   it('sums up a project’s work without reading its ordinary chats', async () => {
     const { id: project } = await ada.call('projects.create', { name: 'Beds' })
     await ada.call('projects.move', { project, conversations: chats.slice(1) })

@@ -212,10 +212,15 @@ CREATE TABLE blob_awaited (
   },
 )
 
-/** The library's counts and sizes come from these indexes alone. The rows are many times as large. */
+/**
+ * The library's counts and sizes come from these indexes alone, because the rows are many times as large. The columns are added to
+ * the list's index: SQLite would prefer a separate one for filtered lists too, and then sort every conversation.
+ */
 export const totalsMigration = defineMigration(
   `
-CREATE INDEX conversation_totals ON conversation (account, state, document, source, id, version, messages, length(head));
+DROP INDEX conversation_updated;
+CREATE INDEX conversation_updated ON conversation (account, state, document, updated DESC, id DESC,
+  source, archived, starred, messages, contributions, version, length(head));
 CREATE INDEX conversation_tree_size ON conversation_tree (account, length(tree));
 `,
   {},
