@@ -4,6 +4,7 @@
  */
 import { type FeedItem, MAX_THREAD_PAGE, type Reply } from '../../contract/api/social/feed.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { Cursor } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, PostUnit } from '../../contract/social/post.ts'
 import {
@@ -113,7 +114,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
   async function newestReplies(id: string, count: number): Promise<ReplyInPost[]> {
     const found: ReplyInPost[] = []
     const limit = Math.min(count, MAX_THREAD_PAGE)
-    let cursor: string | undefined
+    let cursor: Cursor | undefined
     let source: ReplyInPost['source'] | undefined
     do {
       const { post, replies, next } = await call('feed.thread', { id, newest: true, limit, cursor })
