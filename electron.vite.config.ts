@@ -86,7 +86,7 @@ const withoutFilePatterns = {
  */
 const chunkGroups = [
   { name: 'start', tags: ['$initial' as const] },
-  // What the library shares with the feed, so that neither waits for the other.
+  // Modules that both the library and the feed import, so that neither screen waits for the other.
   {
     name: 'common',
     test: /[\\/](?:strip-markdown\.ts|social[\\/]person\.tsx|overlays[\\/]confirm\.tsx|(?:arrow-left|ellipsis|square)\.mjs)$/,

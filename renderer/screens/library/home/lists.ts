@@ -1,4 +1,4 @@
-/** What the home's lists ask for. `prefetchHome` needs these before the home's code is loaded. */
+/** The inputs of the home's list queries. `prefetchHome` needs these before the home's code is loaded. */
 import { sources } from '../../../../node-core/contract/content.ts'
 import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 
