@@ -28,7 +28,7 @@ it('has only existing API resources and methods in the allowlist of calls for us
 
 it('matches the SQL of the released database migrations against fixed hashes, so that none can be edited', () => {
   const digests = migrations
-    .filter(({ version }) => version <= 28)
+    .filter(({ version }) => version <= 29)
     .map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
   expect(digests).toEqual([
     '6f35de030047f60b',
@@ -44,5 +44,6 @@ it('matches the SQL of the released database migrations against fixed hashes, so
     '2f9ff4827a5478c2',
     '8c293499dd65200d',
     'dc231d70c7ace568',
+    'f0de63056191ee69',
   ])
 })

@@ -57,7 +57,9 @@ const networkTables = [
 ]
 
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
-const storedValues = { tables: { 23: 'SELECT 1;', 26: 'SELECT 1;', 27: 'SELECT 1;', 28: 'SELECT 1;', 29: 'SELECT 1;' } }
+const storedValues = {
+  tables: { 23: 'SELECT 1;', 26: 'SELECT 1;', 27: 'SELECT 1;', 28: 'SELECT 1;', 29: 'SELECT 1;', 30: 'SELECT 1;' },
+}
 const log = { tables: { 25: awaitedAccountsMigration, 26: damageMigration, 27: keptChangesMigration } }
 const problems = { tables: { 26: problemsMigration } }
 

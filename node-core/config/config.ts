@@ -396,7 +396,7 @@ export function readConfig(
     deviceName: parsed.deviceName ?? hostname(),
     deviceKind: desktop ? 'desktop' : 'server',
     isInContainer: Boolean(env.container || env.KUBERNETES_SERVICE_HOST),
-    version: version ?? '0.10.0',
+    version: version ?? '0.11.0',
     agentFolders: agentFolders(env, platform),
     cliCommand: cliCommand(env),
     cliProblem: cliProblem(env),

@@ -15,6 +15,7 @@ import { zipOf } from '../kit/exports/zip.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { recordAgents } from './agents-scenario.ts'
+import { recordCollections } from './collections-scenario.ts'
 import { recordComputers } from './computers-scenario.ts'
 import { recordCopies } from './copies-scenario.ts'
 import { recordDeltaChat } from './delta-chat-scenario.ts'
@@ -165,5 +166,6 @@ await recordRecall(join(target, 'recall'), recordingMachine)
 await recordDocuments(join(target, 'documents'), recordingMachine)
 await recordCopies(join(target, 'copies'), recordingMachine)
 await recordRestrictions(join(target, 'restrictions'), recordingMachine)
+await recordCollections(join(target, 'collections'), recordingMachine)
 await recordServer(join(target, 'server'), recordingMachine)
 await recordDeltaChat(join(target, 'delta-chat'), await recordingMachine())

@@ -9,7 +9,7 @@ import { delivered, saveStore } from './scenario.ts'
 import { socialSnapshot } from './snapshot.ts'
 
 /** An export of ChatGPT with one chat, whose turns alternate between the user and the assistant. */
-function chatOf(id: string, turns: string[], metadata: object = {}): string {
+export function chatOf(id: string, turns: string[], metadata: object = {}): string {
   const mapping = turns.map((text, index) => {
     const message = {
       id: `turn-${index}`,

@@ -96,7 +96,7 @@ it('builds the images of the last release and of this checkout', { timeout: 2_40
     released: await releasedImage(nas.docker, join(folder, 'build'), RELEASE_COMMIT),
     current: await currentImage(nas.docker, join(folder, 'build')),
   }
-  expect(await nas.docker('run', '--rm', '--network', 'none', images.released, '--version')).toBe('0.9.0')
+  expect(await nas.docker('run', '--rm', '--network', 'none', images.released, '--version')).toBe('0.10.0')
 })
 
 it('says that the released server is synced only once it has every chat', slow, async () => {

@@ -18,7 +18,7 @@ import type { AgentHost } from '../host.ts'
 import { type ProgramFile, packagedNode, programFiles } from './program-files.ts'
 
 /** The newest schema of the store that this program knows. */
-export const SCHEMA = 29
+export const SCHEMA = 30
 
 /** A younger folder may be one that another setup is still filling. */
 const KEPT_MS = 10 * 60_000

@@ -15,7 +15,7 @@ images:
   # A release names its image here. From a checkout, push your own build and name that.
   - name: vivim
     newName: registry.example.org/vivim
-    newTag: 0.10.0
+    newTag: 0.11.0
 configMapGenerator:
   - name: vivim
     literals:

@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
 /** The current release. */
-export const RELEASE_COMMIT = 'dca24f76'
+export const RELEASE_COMMIT = '09953f56'
 /**
  * The commits of the releases that have mailboxes, by version. `tests/compat/0.1.0` is from 64740b7, and the folders of the two
  * later builds of 0.1.0 have their commit in their name.
@@ -21,7 +21,8 @@ export const releases = {
   '0.6.0': '75e879c4',
   '0.7.0': '187cfaa0',
   '0.8.0': 'f0e1e9ec',
-  '0.9.0': RELEASE_COMMIT,
+  '0.9.0': 'dca24f76',
+  '0.10.0': RELEASE_COMMIT,
 } as const
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
