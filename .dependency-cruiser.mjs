@@ -25,6 +25,9 @@ const belowFeatures = ['log', 'ports', 'crypto', 'contract', 'text', 'util', 're
 const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|kept-store|lock))'
 const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 
+/** The folders of `social/sharing`, lowest first. */
+const sharingFolders = ['rules', 'store', 'content', 'sending', 'receiving', 'editing', 'outside']
+
 const ownerScopeUsers = [
   'dispatch/dispatch',
   'app/(library-features|sync|restore/merge)',
@@ -32,7 +35,7 @@ const ownerScopeUsers = [
   'library/conversations/(snippets|reading/search-results)',
   'library/projects/locate',
   'library/search/meaning/openings',
-  'social/(feed/save|feed/views|projects/links|sharing/other-branch|sharing/saved-copies|sharing/unapplied|sharing/updates/following)',
+  'social/(feed/save|feed/views|projects/links|sharing/editing/(mixed-branches|saved-copies|apply-merge|following))',
 ]
 
 /** @param {string[]} folders */
@@ -119,6 +122,30 @@ export default {
       comment: 'A feature imports other features only through their index.ts.',
       from: { path: `^node-core/(${anyFeatureLayer}/[^/]+)/`, pathNot: test },
       to: { path: `^node-core/${anyFeatureLayer}/[^/]+/`, pathNot: ['^node-core/$1/', '^node-core/[^/]+/[^/]+/index\\.ts$'] },
+    },
+    ...sharingFolders.map((folder, index) => ({
+      name: `sharing-${folder}-imports`,
+      severity: /** @type {const} */ ('error'),
+      comment: 'A folder of sharing imports only those before it. What sends or receives never reads the library.',
+      from: { path: `^node-core/social/sharing/${folder}/`, pathNot: test },
+      to: {
+        path: '^node-core/social/sharing/',
+        pathNot: sharingFolders
+          .slice(0, index + 1)
+          .filter((other) => other !== 'content' || !['sending', 'receiving'].includes(folder))
+          .map((other) => `^node-core/social/sharing/${other}/`),
+      },
+    })),
+    {
+      name: 'sharing-rules-are-pure',
+      severity: 'error',
+      comment: 'The rules of sharing store nothing. They take only types and message definitions from other features.',
+      from: { path: '^node-core/social/sharing/rules/', pathNot: test },
+      to: {
+        path: '^node-core/',
+        pathNot: within(['contract', 'text', 'crypto', 'social/sharing/rules', 'network/delivery/index']),
+        dependencyTypesNot: ['type-only'],
+      },
     },
     {
       name: 'owner-scope-confined',

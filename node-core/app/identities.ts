@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { ContextWith } from '../base/feature.ts'
 import { attempt } from '../contract/attempt.ts'
 import { createHolders } from '../library/imports/records.ts'
-import type { SharingServices } from '../social/sharing/deps.ts'
+import type { SharingServices } from '../social/sharing/sharing.ts'
 
 export async function readComputerUser(home = homedir()): Promise<{ login: string | undefined; names: string[] }> {
   const names: string[] = []

@@ -164,7 +164,7 @@ export const socialFeatures = networkFeatures
   .add('postSources', {
     async create(context) {
       const { copiesIn } = await import('../base/sources/index.ts')
-      const { shares } = await import('../social/sharing/store.ts')
+      const { shares } = await import('../social/sharing/store/collections.ts')
       const { savedCopies } = await import('../social/feed/save.ts')
       return {
         sharesOf: (account: Did) => copiesIn(context, account, shares),

@@ -12,7 +12,7 @@ import { cache, fail, root, say } from './runtime.mjs'
 const guards = [
   'contract/scope.ts',
   'library/projects/scopes.ts',
-  'social/sharing/rules.ts',
+  'social/sharing/rules/policy.ts',
   'social/sharing/within-scope.ts',
   'social/membership/send-gate.ts',
   'social/membership/list-state.ts',
@@ -20,7 +20,7 @@ const guards = [
   'base/records/merge.ts',
   'social/circles/merge.ts',
   'social/messages/merge.ts',
-  'social/sharing/merge.ts',
+  'social/sharing/rules/merge-shares.ts',
   'base/source-rule.ts',
   'base/sources/record-copies.ts',
   'base/sources/sweep.ts',

@@ -2,7 +2,7 @@
 // This file needs a process of its own, because it sets the date.
 import { globSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { sentTo } from '../../node-core/social/sharing/recipients.ts'
+import { sentTo } from '../../node-core/social/sharing/store/recipients.ts'
 import { recordedFriends } from './recorded-friends.ts'
 
 it.for(globSync('*/restrictions', { cwd: import.meta.dirname }))(

@@ -13,7 +13,7 @@ import { fromCbor, fromText, sha256, toCbor, toText } from '../../node-core/netw
 import { verifyEnvelope } from '../../node-core/network/delivery/wire/envelope.ts'
 import { deletionTimeOf, keyAt } from '../../node-core/network/delivery/wire/periods.ts'
 import { replyStatement } from '../../node-core/social/feed/messages.ts'
-import { postIdOf } from '../../node-core/social/sharing/messages.ts'
+import { postIdOf } from '../../node-core/social/sharing/rules/messages.ts'
 
 const { sender, recipient, time, receipt, statement } = vectors
 

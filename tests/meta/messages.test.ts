@@ -70,7 +70,7 @@ function unsaid(message: string, locale: string): string[] {
 function usedInCode(): { exact: Set<string>; patterns: RegExp[] } {
   const exact = new Set<string>()
   const patterns: RegExp[] = []
-  const files = globSync(['renderer/**/*.{ts,tsx}', 'node-core/{view,render,social/links,social/sharing/file}/**/*.ts'], {
+  const files = globSync(['renderer/**/*.{ts,tsx}', 'node-core/{view,render,social/links,social/sharing/outside}/**/*.ts'], {
     cwd: root,
   }).filter((path) => !/\.test\.|[\\/]messages[\\/]/.test(path))
   for (const path of files) {

@@ -13,7 +13,7 @@ import { cipherTextIn, unpackItems } from '../../node-core/network/mail/format.t
 import { readSetup } from '../../node-core/network/mail/state.ts'
 import type { Copy } from '../../node-core/social/messages/key-copies.ts'
 import { createSessions } from '../../node-core/social/messages/sessions.ts'
-import { postGroup } from '../../node-core/social/sharing/messages.ts'
+import { postGroup } from '../../node-core/social/sharing/rules/messages.ts'
 import { intakeOn } from '../kit/nodes/intake.ts'
 import { DAY, HOUR } from './simulator/chance.ts'
 import { chatsOf, type PreparedComputers, prepareComputers, startComputerWorld, textsOn } from './simulator/computer-world.ts'

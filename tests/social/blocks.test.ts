@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { memberReplyMessage, replyStatement, threadMessage } from '../../node-core/social/feed/messages.ts'
-import { postDelete, postDirect, postGroup, postIdOf } from '../../node-core/social/sharing/messages.ts'
+import { postDelete, postDirect, postGroup, postIdOf } from '../../node-core/social/sharing/rules/messages.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { sendDirectly } from '../kit/social/crafted.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'

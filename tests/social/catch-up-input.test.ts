@@ -22,7 +22,7 @@ import {
   unpack,
 } from '../../node-core/social/reconcile/messages.ts'
 import { emptySketch } from '../../node-core/social/reconcile/sketch.ts'
-import { postFetch, postPiece } from '../../node-core/social/sharing/messages.ts'
+import { postFetch, postPiece } from '../../node-core/social/sharing/rules/messages.ts'
 import { codeOf } from '../kit/error-code.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'

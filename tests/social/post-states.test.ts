@@ -1,6 +1,6 @@
 /** What the author is shown about posts, revocations and replies that took an unusual route. */
 import { expect, it } from 'vitest'
-import { postDelete, postGroup } from '../../node-core/social/sharing/messages.ts'
+import { postDelete, postGroup } from '../../node-core/social/sharing/rules/messages.ts'
 import { setUpFriends } from '../kit/social/simulated-chats.ts'
 import { HOUR } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'

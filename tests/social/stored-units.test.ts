@@ -5,7 +5,7 @@ import { createRecords, defineCollection, lastWriter } from '../../node-core/bas
 import type { Conversation, Message } from '../../node-core/contract/content.ts'
 import { starred } from '../../node-core/library/bookmarks/index.ts'
 import { completeResults } from '../../node-core/library/imports/results/index.ts'
-import { shares } from '../../node-core/social/sharing/store.ts'
+import { shares } from '../../node-core/social/sharing/store/collections.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { testStore } from '../kit/store/store.ts'
 

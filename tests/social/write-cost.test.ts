@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { afterAll, expect, it } from 'vitest'
 import { blobsInUse } from '../../node-core/base/files/index.ts'
 import { openLinkPackage } from '../../node-core/contract/social/share-package.ts'
-import { shares } from '../../node-core/social/sharing/store.ts'
+import { shares } from '../../node-core/social/sharing/store/collections.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, follow } from '../kit/social/feed.ts'
 

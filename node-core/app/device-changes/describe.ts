@@ -14,7 +14,7 @@ import { chunkBytes } from '../../log/refill.ts'
 import { circles } from '../../social/circles/store.ts'
 import { chatRecords, isListed, messageRecords } from '../../social/messages/collections.ts'
 import { blocked, followers, following, ownProfile } from '../../social/people/collections.ts'
-import { shares } from '../../social/sharing/store.ts'
+import { shares } from '../../social/sharing/store/collections.ts'
 
 export type Line = Pick<DeviceChange, 'kind' | 'subject' | 'group' | 'count'>
 type Version = PartOf<'social.recorded'>

@@ -11,51 +11,61 @@ import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
-import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './access.ts'
-import { sendWhenSettled } from './awaited-members.ts'
-import { consentHandlers, receiveAnswers } from './consent.ts'
-import { createConsentRequests } from './consent-requests.ts'
-import type { SharingDeps, SharingServices } from './deps.ts'
-import { createDownloads } from './downloads.ts'
-import { signEarlierShares } from './earlier-shares.ts'
-import { removeFromWeb, revokeShare } from './editor.ts'
-import { createPostEvents } from './events.ts'
-import { shareHandlers } from './handlers.ts'
-import { createIncompleteShares } from './incomplete.ts'
-import { shareInviteHandlers } from './invited.ts'
-import { linkedShareOf } from './linked.ts'
-import { postFetch } from './messages.ts'
-import { listMixedShares } from './other-branch.ts'
-import { outdatedShares } from './outdated.ts'
-import { createPackageReader, fileOf, readBlob } from './packages.ts'
-import { fellowReaders, formerReaders, reconcilePosts } from './passing-on.ts'
-import { createPublisher, markDue } from './publisher.ts'
-import { createRegrouping, endQuote, withQuoteRemoval } from './quotes.ts'
-import { createPostReader } from './reader.ts'
-import { createReaders } from './readers.ts'
-import { receivedPost, receivePosts } from './receive.ts'
-import { sentTo } from './recipients.ts'
-import { restoredLinkHandlers } from './restored-links.ts'
-import { createTakeBack } from './returned.ts'
-import { createReturnedFiles } from './returned-files.ts'
-import { decide } from './rules.ts'
-import { keepSavedAudiences } from './saved-copies.ts'
-import { answerRequests, linkRoutes } from './serve.ts'
-import { signSharesAgain } from './sign-again.ts'
-import { progresses, shares } from './store.ts'
+import { createUnchanged } from './content/last-compared.ts'
+import { createApplyRestrictions } from './editing/apply-merge.ts'
+import { shareHandlers } from './editing/handlers.ts'
+import { listMixedShares } from './editing/mixed-branches.ts'
+import { outdatedShares } from './editing/outdated-by-import.ts'
+import { createRegrouping, endQuote, withQuoteRemoval } from './editing/quotes.ts'
+import { removeFromWeb, revokeShare } from './editing/save-share.ts'
+import { keepSavedAudiences } from './editing/saved-copies.ts'
+import { createUpdates } from './editing/update-handlers.ts'
+import { shareInviteHandlers } from './outside/invites.ts'
+import { linkedShareOf } from './outside/link-state.ts'
+import type { OutsideServices } from './outside/services.ts'
+import { reconcilePosts } from './receiving/catch-up.ts'
+import { consentHandlers, receiveAnswers } from './receiving/consent.ts'
+import { createConsentRequests } from './receiving/consent-requests.ts'
+import { createDownloads } from './receiving/downloads.ts'
+import { createPostReader } from './receiving/open-post.ts'
+import { receivedPost, receivePosts } from './receiving/receive.ts'
+import { createReturnedFiles } from './receiving/recover-files.ts'
+import { createTakeBack } from './receiving/recover-shares.ts'
+import type { ReceivingServices } from './receiving/services.ts'
+import { postFetch } from './rules/messages.ts'
+import { decide } from './rules/policy.ts'
+import { answerRequests, linkRoutes } from './sending/answer-requests.ts'
+import { sendWhenSettled } from './sending/await-member-list.ts'
+import { createPublisher, markDue } from './sending/publisher.ts'
+import { signSharesAgain } from './sending/sign-again.ts'
+import { signEarlierShares } from './sending/sign-old-shares.ts'
+import { listWaitingShares } from './sending/withheld-list.ts'
+import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './store/access.ts'
+import { createIncompleteShares } from './store/awaited-files.ts'
+import { fellowReaders, formerReaders } from './store/circle-readers.ts'
+import { progresses, shares } from './store/collections.ts'
+import { createAdditions } from './store/package-additions.ts'
+import { createPackageReader, fileOf, readBlob } from './store/packages.ts'
+import { createPostEvents } from './store/post-events.ts'
+import { visiblePost } from './store/post-for-reader.ts'
+import { createReaders } from './store/public-fetchers.ts'
+import { sentTo } from './store/recipients.ts'
+import { restoredLinkHandlers } from './store/restore-hold.ts'
+import type { OpenPackage } from './store/services.ts'
 import type { Sharing } from './types.ts'
-import { createApplyRestrictions } from './unapplied.ts'
-import { createAdditions } from './updates/additions.ts'
-import { createUpdates } from './updates/handlers.ts'
-import { createUnchanged } from './updates/unchanged.ts'
-import { visiblePost } from './visible.ts'
-import { listWaitingShares } from './waiting.ts'
 import { withinScope } from './within-scope.ts'
 
 const NEWCOMER_WAIT_MS = 3000
 
+type AllServices = OutsideServices & ReceivingServices
+/** The services that come from other features. */
+export type SharingServices = Omit<
+  AllServices,
+  'additions' | 'announce' | 'applyRestrictions' | 'context' | 'incomplete' | 'openPackage' | 'readers' | 'unchanged'
+>
+
 export function createSharing(
-  context: SharingDeps['context'],
+  context: AllServices['context'],
   services: SharingServices,
 ): Sharing &
   Feature<typeof methods & typeof shareUpdates & typeof shareInvites & typeof posts & typeof consents & typeof restoredLinks> {
@@ -63,7 +73,7 @@ export function createSharing(
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
   const incomplete = createIncompleteShares(context)
-  const base: SharingDeps = {
+  const base: AllServices = {
     context,
     ...services,
     announce,
@@ -75,27 +85,30 @@ export function createSharing(
     applyRestrictions: (...input) => applyRestrictions(...input),
   }
   const stopping = new AbortController()
-  const openPackage: SharingDeps['openPackage'] = createPackageReader(base, stopping.signal)
+  const openPackage: OpenPackage = createPackageReader(base, stopping.signal)
   const regroup = createRegrouping(base)
-  const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage, regroup) }
+  const deps: AllServices = { ...base, announce: withQuoteRemoval(base, regroup) }
   const applyRestrictions = createApplyRestrictions(deps, stopping.signal)
-  const publish = createPublisher(deps, { regroup, end: (account, id) => endQuote(deps, openPackage, account, id) })
-  const own = shareHandlers(deps, openPackage, publish)
-  const updates = createUpdates(deps, openPackage, publish, own.view)
+  const publish = createPublisher(deps, async (account, id) => {
+    await applyRestrictions(account, id)
+    await (id ? endQuote(deps, account, id) : regroup(account))
+  })
+  const own = shareHandlers(deps, publish)
+  const updates = createUpdates(deps, publish, own.view)
   const { requests, task: endingRequests } = createConsentRequests(deps)
-  const reader = createPostReader(deps, openPackage, requests)
+  const reader = createPostReader(deps, requests)
   const task = createHomeTask(context, {
     name: 'publishing shares',
     isHome: (account) => delivery.isHome(account),
     watches: ['sharing.due', 'circles.', 'delivery.home', 'people.blocked', 'projects.', 'sharing.words'],
     run: publish,
   })
-  const downloads = createDownloads(deps, openPackage, stopping.signal)
+  const downloads = createDownloads(deps, stopping.signal)
   const receiver = receivePosts(deps, downloads)
-  const invited = shareInviteHandlers(deps, { open: openPackage, publish, receiver, view: own.view })
-  const returnedFiles = createReturnedFiles(deps, openPackage, stopping.signal)
-  reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish, returnedFiles))
-  listMixedShares(deps, openPackage, stopping.signal)
+  const invited = shareInviteHandlers(deps, { publish, receiver, view: own.view })
+  const returnedFiles = createReturnedFiles(deps, stopping.signal)
+  reconcilePosts(deps, receiver, createTakeBack(deps, publish, returnedFiles))
+  listMixedShares(deps, stopping.signal)
   listWaitingShares(deps)
   receiveAnswers(deps, publish)
   answerRequests(deps)
@@ -106,7 +119,7 @@ export function createSharing(
       void publish(account).catch(context.failed('publishing shares')).then(cancel).then(resolve)
     })
   circles.onChange(async (account, change) => void (await (change?.isJoin ? publishForNewcomer : publish)(account)))
-  services.onImportReport((id, call) => outdatedShares(deps, openPackage, call, id))
+  services.onImportReport((id, call) => outdatedShares(deps, call, id))
   // A new VIVIM follower gets the latest public posts. Other servers would show old posts as new.
   people.onFollower(async (account, follower) => {
     if (!isDid(follower)) return
@@ -136,16 +149,17 @@ export function createSharing(
     handlers: withinScope({
       ...own.handlers,
       ...invited,
+      'shares.file': async (input, call) => (await import('./outside/file-export.ts')).exportShare(deps, input, call),
       ...restoredLinkHandlers(deps),
       ...updates.handlers,
       ...consentHandlers(deps, requests),
       ...reader.handlers,
     }),
     routes: linkRoutes(deps),
-    linkedShare: (...input) => linkedShareOf(deps, openPackage, ...input),
+    linkedShare: (...input) => linkedShareOf(deps, ...input),
     keepSavedAudiences: (call, id) => keepSavedAudiences(deps, call, id),
     hasViewLimit: async (account, id) => Boolean((await context.records(account).get(shares, id))?.policy.maxViews),
-    phoneShare: async (account, id) => (await import('./file/phone-page.ts')).phoneShareOf(deps, openPackage, account, id),
+    phoneShare: async (account, id) => (await import('./outside/phone-page.ts')).phoneShareOf(deps, account, id),
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)
       return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }

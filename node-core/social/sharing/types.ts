@@ -1,82 +1,17 @@
 /** The interfaces between sharing and the features above it. */
 
-import type { RecordBatch } from '../../base/records/index.ts'
-import type { Share } from '../../contract/api/social/shares.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
-import type { Card } from '../../contract/social/card.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import type { SharePackage } from '../../contract/social/share-package.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
-import type { PageLanguage } from '../../render/language.ts'
 import type { AccountCall } from './content/select.ts'
+import type { LinkedShare } from './outside/link-state.ts'
+import type { PhoneShare } from './outside/phone-page.ts'
+import type { PostReader } from './receiving/open-post.ts'
+import type { PostEvents } from './store/post-events.ts'
 
-/** The account's own and received posts, as the feed has stored them. Safe inside a batch. */
-export interface StoredPosts {
-  /** A post that has not expired. */
-  find(account: Did, id: string): Promise<StoredPost | undefined>
-  /** A post, even if it has expired. */
-  get(account: Did, id: string): Promise<{ post: StoredPost } | undefined>
-}
-
-/** Revisions up to `revision` are withdrawn. A higher revision may bring the post back. */
-export interface Withdrawal {
-  id: string
-  author: ActorId
-  revision: number
-}
-
-/** Apart from those that are given a batch, listeners run outside record batches, at least once, and not in the order of revisions. */
-export interface PostEvents {
-  /** Calls `listener` with each own post, and with each received one once it is verified and decrypted. */
-  onPost(listener: (account: Did, post: StoredPost) => Promise<unknown>): void
-  /** Offers a new own post inside the batch that publishes it. Unless `listener` returns true, `onPost` follows. */
-  onNewPost(listener: (batch: RecordBatch, account: Did, post: StoredPost) => Promise<boolean>): void
-  /** Calls `listener` inside the batch that sends an existing private post to people who did not have it. */
-  onNewReaders(listener: (batch: RecordBatch, account: Did, id: string, readers: readonly ActorId[]) => Promise<void>): void
-  onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
-  /** Lets `listener` complete an own share as the API returns it. */
-  onView(listener: (account: Did, share: Share) => Promise<Share>): void
-  /** Calls `listener` at the end of `revokeAll`, while the account is still open. */
-  onRevokeAll(listener: (account: Did) => Promise<void>): void
-}
-
-/** What decides over an own share's link. */
-export interface LinkedShare {
-  /** Whether someone with the link may read it now, apart from a view limit. */
-  readonly isOpen: boolean
-  readonly takesReplies: boolean
-  readonly maySave: boolean
-  readonly hasViewLimit: boolean
-  readonly expires: number | null
-  /** Grows with each change of the content. */
-  readonly edition: number
-  /** Changes when the link is turned off and on again. */
-  readonly linkKey: string
-  /** Whether its link on the node's own address is closed after a restore. */
-  awaitsCheck(): Promise<boolean>
-  /** Fails if the share must not get new readers. Errors: `private-conversation`, `not-found` and `saved-copy`. */
-  requireShareable(call: AccountCall): Promise<unknown>
-  /** Error: `not-found` once revoked. */
-  contents(): Promise<SharePackage>
-}
-
-/** An own share as a friend on Delta Chat gets it. */
-export interface PhoneShare {
-  /** Changes with the content. */
-  readonly edition: string
-  readonly card: Card
-  readonly hasStakeholders: boolean
-  readonly isPublic: boolean
-  /** The page holds pictures of up to `pictureBytes` in all. It only names the other attachments, which are in `files`. */
-  page(
-    language: PageLanguage,
-    pictureBytes: number,
-  ): Promise<{ html: string; files: { name: string; mime: string; bytes: Uint8Array }[] }>
-}
-
-export interface Sharing extends PostEvents {
+export interface Sharing extends PostEvents, Pick<PostReader, 'open'> {
   /** Undefined unless the share is live and without a view limit. The caller checks the audience. */
   phoneShare(account: Did, id: string): Promise<PhoneShare | undefined>
   linkedShare(account: Did, id: string, options?: { forOwner: boolean }): Promise<LinkedShare | undefined>
@@ -108,8 +43,6 @@ export interface Sharing extends PostEvents {
   keepSavedAudiences(call: AccountCall, conversation: ConversationId): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
-  /** A post's whole content and files, fetched from the author if necessary. */
-  open(account: Did, post: StoredPost): Promise<Pick<SharePackage, 'content' | 'files' | 'highlight'>>
   /** Downloads the package of a stored private post in the background, and keeps it. */
   keepPackage(account: Did, post: StoredPost): void
   /** Lets the package of a received post be swept. */

@@ -7,8 +7,8 @@ import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
 import { sourceList, withSourceLinks } from '../../../contract/library/source-links.ts'
 import { decoded } from '../../../contract/method.ts'
 import { withoutOuterFences } from '../../../text/markdown-fences.ts'
+import { documentOf } from './document-versions.ts'
 import { type AccountCall, conversationOf, type LibraryReads, type Unit } from './select.ts'
-import { documentOf } from './versions.ts'
 
 type Citation = NonNullable<Unit['citations']>[number]
 

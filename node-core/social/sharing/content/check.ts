@@ -5,10 +5,10 @@ import { MAX_REMEMBERED_NAMES, type ShareSource } from '../../../contract/api/so
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Field, type KnownNames, type ReadNames, redactFields, type Surroundings } from '../../../library/redaction/index.ts'
-import type { SharingDeps } from '../deps.ts'
-import { knownNames } from '../known-names.ts'
-import { wordsOf } from '../words.ts'
+import { wordsOf } from '../store/hidden-words.ts'
+import { knownNames } from './known-names.ts'
 import type { AccountCall } from './select.ts'
+import type { ContentServices } from './services.ts'
 
 /** Sensitive text that was found in the unshared parts of the conversations. It may recur in the shared text. */
 export interface Rest {
@@ -49,7 +49,11 @@ export interface Finds
   source: ShareSource
 }
 
-export const checksFor = async (deps: SharingDeps, call: AccountCall, wait: ModelWait = 'wait'): Promise<Checks> => ({
+export const checksFor = async (
+  deps: Pick<ContentServices, 'context' | 'identityOf' | 'people' | 'readNames'>,
+  call: AccountCall,
+  wait: ModelWait = 'wait',
+): Promise<Checks> => ({
   account: call.account,
   words: await wordsOf(deps, call.account),
   known: await knownNames(deps, call.account),

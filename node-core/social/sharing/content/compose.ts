@@ -10,10 +10,10 @@ import { headingMarkdown, isPartHeading } from '../../../contract/social/parts.t
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
 import { bareSecrets, type Field, isJson, prepareFile, stripEmbeddedImages } from '../../../library/redaction/index.ts'
 import { compiled } from '../../../util/compiled.ts'
+import { headingPlacer, hiddenQuoteCheck, withPlainHeadings } from '../rules/headings.ts'
+import { withoutHiddenEnd } from '../rules/title-end.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
-import { headingPlacer, hiddenQuoteCheck, withPlainHeadings } from './headings.ts'
 import { conversationOf, type Unit } from './select.ts'
-import { withoutHiddenEnd } from './title-end.ts'
 
 export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files' | 'marked' | 'unitIds'>, Finds {
   /** One for each of `content.attachments`. */

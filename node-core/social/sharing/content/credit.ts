@@ -3,14 +3,14 @@ import { textAt } from '../../../contract/capture.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
-import type { SharingDeps } from '../deps.ts'
 import type { AccountCall } from './select.ts'
+import type { ContentServices } from './services.ts'
 
 const MAX_STEPS = 8
 
 /** Naming a post that may not be quoted would reveal it to people outside its audience, so that gets no credit. */
 export async function creditedPost(
-  { library, posts }: SharingDeps,
+  { library, posts }: Pick<ContentServices, 'library' | 'posts'>,
   call: AccountCall,
   item: string | undefined,
 ): Promise<string | undefined> {

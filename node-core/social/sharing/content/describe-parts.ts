@@ -10,7 +10,7 @@ import { decoded } from '../../../contract/method.ts'
 import { isSaid } from '../../../contract/social/turns.ts'
 import { TITLE_WITHIN } from '../../../library/conversations/index.ts'
 import { stripMarkdown } from '../../../text/strip-markdown.ts'
-import { clip } from './excerpt.ts'
+import { clip } from '../rules/excerpt.ts'
 import { type AccountCall, conversationOf, type LibraryReads, selectUnits } from './select.ts'
 import { titleWithin } from './title.ts'
 

@@ -19,11 +19,11 @@ import {
   surroundingsOf,
 } from '../../../library/redaction/index.ts'
 import type { CertainCredentials, WholeConversation } from '../../../library/sessions/index.ts'
-import type { SharingDeps } from '../deps.ts'
-import { readBlob } from '../packages.ts'
+import { readBlob } from '../store/packages.ts'
 import type { Rest } from './check.ts'
 import { postUnitOf, speaker, voiceOf } from './compose.ts'
 import { type AccountCall, conversationOf, type Selection, type Unit } from './select.ts'
+import type { ContentServices } from './services.ts'
 
 interface Reading {
   ids: ReadonlySet<string>
@@ -61,7 +61,11 @@ const textFields = (units: readonly Unit[]): Field[] =>
     return { text: postUnitOf(unit).text, voice: voiceOf(unit), continues: before && speaker(before) === speaker(unit) }
   })
 
-async function fileFields(deps: SharingDeps, { account }: AccountCall, units: readonly Unit[]): Promise<Field[]> {
+async function fileFields(
+  deps: Pick<ContentServices, 'context'>,
+  { account }: AccountCall,
+  units: readonly Unit[],
+): Promise<Field[]> {
   const fields: Field[] = []
   for (const { file, name = '', text } of units) {
     if (!file) continue
@@ -81,7 +85,7 @@ interface Part extends Pick<Selection, 'offered' | 'removed' | 'edits'> {
 }
 
 async function restOfOne(
-  deps: SharingDeps,
+  deps: Pick<ContentServices, 'context' | 'conversationOf'>,
   call: AccountCall,
   conversation: ConversationId,
   part: Part,
@@ -134,7 +138,7 @@ async function restOfOne(
 
 /** Reads the unshared parts of the conversations, whatever their size. */
 export async function restOf(
-  deps: SharingDeps,
+  deps: Pick<ContentServices, 'context' | 'conversationOf'>,
   call: AccountCall,
   { items = [], region }: ShareSource,
   part: Part,
