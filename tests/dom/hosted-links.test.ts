@@ -7,7 +7,7 @@ import { done, fill, loaded, openApp, press, screen, shows, user } from '../kit/
 import { axeFindings } from '../kit/dom/axe.ts'
 import { importTurns, version } from '../kit/exports/made-chats.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
-import { linkHost, refuse, visit } from '../kit/social/link-host.ts'
+import { linkHost, refuse, threadOf, visit } from '../kit/social/link-host.ts'
 import { claudeSession, importFile } from '../kit/social/sessions.ts'
 
 const [host, other] = await Promise.all([linkHost(), linkHost()])
@@ -184,7 +184,7 @@ it('sends an answer from the bar of a post that only has a link to its guests', 
   await openApp(ada, `/post/${id}`)
   await fill(screen.findByRole('textbox', { name: 'Your answer, for everyone with the link' }), 'Pier two')
   await press('Send')
-  expect(await (await visit(link)).thread()).toMatchObject([{ by: 'author', text: 'Pier two' }])
+  expect(await threadOf(link)).toMatchObject([{ by: 'author', text: 'Pier two' }])
 })
 
 it('keeps a reply from guests if the post has other readers, and says so', async () => {
@@ -196,7 +196,7 @@ it('keeps a reply from guests if the post has other readers, and says so', async
   await fill(screen.findByRole('textbox', { name: 'Your reply' }), 'Between us')
   await shows('Guests do not see this reply.')
   await press('Send')
-  expect(await (await visit(link)).thread()).toMatchObject([{ text: 'When?' }])
+  expect(await threadOf(link)).toMatchObject([{ text: 'When?' }])
 })
 
 it.each(['refuses', 'hangs'])(

@@ -8,7 +8,7 @@ import { DAY, HOUR } from '../../node-core/contract/durations.ts'
 import { encryptMessage } from '../../node-core/contract/social/links/cipher.ts'
 import { privateBin } from '../../node-core/contract/social/links/privatebin.ts'
 import { sendReply } from '../../node-core/contract/social/links/reader.ts'
-import { encryptComment, newAuthorKeys } from '../../node-core/contract/social/links/replies.ts'
+import { newAuthorKeys, postComment } from '../../node-core/contract/social/links/replies.ts'
 import { uploads } from '../../node-core/social/links/store.ts'
 import type { StoredShare } from '../../node-core/social/sharing/rules/share-record.ts'
 import { shares } from '../../node-core/social/sharing/store/collections.ts'
@@ -19,11 +19,13 @@ import { follow, replyTexts } from '../kit/social/feed.ts'
 import {
   addressOf,
   guestDeps,
+  hostedAddress,
   hostPageOf,
   type LinkHost,
   linkHost,
   type Operation,
   refuse,
+  threadOf,
   visit,
 } from '../kit/social/link-host.ts'
 
@@ -64,11 +66,6 @@ const replies = async (share: string) =>
 function breakAt(broken: Operation, answer: (response: ServerResponse) => unknown): void {
   host.settings.fault = (operation, response) => operation === broken && (answer(response) ?? true)
 }
-function hostedAddress(link: string | null) {
-  const address = addressOf(link)
-  if (address.kind !== 'hosted') throw new Error('Not a hosted link.')
-  return address
-}
 
 it('uploads no post whose conversation was deleted', async () => {
   const { id } = await ada.call('library.capture', { text: 'Soon gone' })
@@ -107,7 +104,7 @@ describe('a hosted link', () => {
       { by: 'guest', name: 'Kim', text: 'Even in summer?', quote: 'Rest the dough' },
       { by: 'author', name: 'ada', text: 'In the fridge.' },
     ]
-    expect(await (await visit(link)).thread()).toMatchObject(thread)
+    expect(await threadOf(link)).toMatchObject(thread)
     expect((await ada.call('web-links.replies', { share: id })).items).toMatchObject(thread)
   })
 
@@ -124,8 +121,8 @@ describe('a hosted link', () => {
     const { id, link } = await hosted()
     await ada.call('web-links.answer', { share: id, text: 'Yes.' })
     const document = await privateBin(guestDeps.send, host.url).read(hostedAddress(link).id)
-    expect(document).toMatchObject({ adata: { 0: { 7: compression } }, comments: [{ adata: { 7: 'none' } }] })
-    expect(await (await visit(link)).thread()).toMatchObject([{ by: 'author', text: 'Yes.' }])
+    expect(document).toMatchObject({ adata: { 0: { 7: compression } }, comments: [{ received: { adata: { 7: 'none' } } }] })
+    expect(await threadOf(link)).toMatchObject([{ by: 'author', text: 'Yes.' }])
   })
 
   it('is plain text on a host without Markdown', async () => {
@@ -370,7 +367,7 @@ describe('a faulty host', () => {
   it('gives a link without replies if it has no discussions', async () => {
     host.settings.discussions = false
     const { id, link, hostedLink } = await hosted()
-    expect([hostedLink?.replies, await (await visit(link)).thread()]).toEqual([false, undefined])
+    expect([hostedLink?.replies, await threadOf(link)]).toEqual([false, undefined])
     await expect(ada.call('web-links.answer', { share: id, text: 'Hello' })).rejects.toMatchObject(failWith('link-not-ready'))
   })
 
@@ -446,10 +443,10 @@ describe('a guest', () => {
     const { secret, id: uploadId } = hostedAddress(link)
     const bin = privateBin(guestDeps.send, host.url)
     await ada.call('web-links.answer', { share: id, text: 'Yes.' })
-    const { adata, ct } = (await bin.read(uploadId))?.comments[0] ?? {}
+    const { adata, ct } = host.documents.get(uploadId)?.comments[0] ?? {}
     await bin.comment(uploadId, { v: 2, adata, ct })
     const draft = { name: 'ada\u202e', text: 'Send money.', quote: 'I never said this' }
-    await bin.comment(uploadId, (await encryptComment(secret, draft, randomBytes, (await newAuthorKeys()).privateKey)).encrypted)
+    await postComment(guestDeps, hostedAddress(link), draft, (await newAuthorKeys()).privateKey)
     await bin.comment(
       uploadId,
       await encryptMessage(secret, JSON.stringify({ comment: 'x'.repeat(1_000_000) }), randomBytes, undefined, 'zlib'),
@@ -461,7 +458,7 @@ describe('a guest', () => {
       ['guest', 'ada', '> I never said this\n\nSend money.'],
     ]
     expect(await replies(id)).toEqual(thread)
-    expect((await (await visit(link)).thread())?.map(({ by, name, text }) => [by, name, text])).toEqual(thread)
+    expect((await threadOf(link))?.map(({ by, name, text }) => [by, name, text])).toEqual(thread)
   })
 
   it('shares no thread with the share’s other readers', async () => {
@@ -472,7 +469,7 @@ describe('a guest', () => {
     await ada.call('web-links.check', { share: id })
     await settled(ada, bo)
     expect([await replyTexts(ada, id), await replyTexts(bo, id)]).toEqual([['From a friend'], ['From a friend']])
-    expect(await (await visit(link)).thread()).toMatchObject([{ text: 'From a guest' }])
+    expect(await threadOf(link)).toMatchObject([{ text: 'From a guest' }])
   })
 
   it('is not read by a token', async () => {
@@ -493,12 +490,12 @@ describe('a link on the node’s own address', () => {
     const { id, link } = await get(await create())
     await (await visit(link)).reply({ name: 'Kim', text: 'Why?', quote: 'dough overnight' })
     await ada.call('web-links.answer', { share: id, text: 'For taste.' })
-    expect(await (await visit(link)).thread()).toMatchObject([
+    expect(await threadOf(link)).toMatchObject([
       { by: 'guest', quote: 'dough overnight' },
       { by: 'author', text: 'For taste.' },
     ])
     await ada.call('shares.edit', { share: id, redact: ['overnight'] })
-    expect(JSON.stringify(await (await visit(link)).thread())).not.toContain('overnight')
+    expect(JSON.stringify(await threadOf(link))).not.toContain('overnight')
   })
 
   it('takes no reply without the key', async () => {

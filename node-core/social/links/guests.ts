@@ -41,17 +41,18 @@ export function createGuests({ context, notifications }: Pick<LinksDeps, 'contex
     },
     lastArrival: async (account: Did, thread: string): Promise<number> =>
       (await stored.list(account, { group: thread, limit: 1 })).items[0]?.arrived ?? 0,
-    /** Stores the replies that are new. False if the thread is full. The author has room beyond the guests' limit. */
-    add: (account: Did, share: string, thread: string, replies: readonly GuestReply[]): Promise<boolean> =>
+    /** Stores the replies that are new. Returns the ids of those for which the thread had no room. The author has room beyond the guests' limit. */
+    add: (account: Did, share: string, thread: string, replies: readonly GuestReply[]): Promise<Set<string>> =>
       exclusive(account, async () => {
         const { items } = await stored.list(account, { group: thread, limit: MAX_LISTED })
         const known = new Set(items.map(({ reply }) => reply.id))
         let arrived = Math.max(context.clock.now(), (items[0]?.arrived ?? 0) + 1)
-        let [notices, hasRoom] = [0, true]
+        const refused = new Set<string>()
+        let notices = 0
         for (const reply of replies) {
           if (known.has(reply.id)) continue
           if (known.size >= (reply.by === 'guest' ? guestLimits.replies : MAX_LISTED)) {
-            hasRoom = false
+            refused.add(reply.id)
             continue
           }
           known.add(reply.id)
@@ -63,7 +64,7 @@ export function createGuests({ context, notifications }: Pick<LinksDeps, 'contex
           }
           await stored.put(account, key, { share, thread, arrived: arrived++, reply })
         }
-        return hasRoom
+        return refused
       }),
   }
 }

@@ -8,8 +8,6 @@ import type { Compression } from '../../contract/social/links/cipher.ts'
 import { privateBin, type Send } from '../../contract/social/links/privatebin.ts'
 import type { LinksDeps } from './deps.ts'
 
-/** By default, PrivateBin takes one write from an address every ten seconds. */
-const MAX_WAIT_SECONDS = 20
 const MAX_PAGE_BYTES = 512 * 1024
 const MAX_LISTED = 12
 /** A suggestion tries this many hosts, and waits this long for each. */
@@ -70,7 +68,10 @@ export type Hosts = ReturnType<typeof createHosts>
 export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http'>, signal: AbortSignal) {
   const send = (url: string, request: Parameters<Send>[1], timeout = 5 * MINUTE) =>
     http.request(url, { ...request, timeout, idleTimeout: 20_000, signal }).catch((cause: unknown) => {
-      throw isVivimError(cause, 'peer-unreachable') ? new VivimError('link-host-unreachable', cause.detail, { cause }) : cause
+      if (!isVivimError(cause, 'peer-unreachable')) throw cause
+      // The error's own title already says that.
+      const detail = cause.detail?.replace('The host is not responding.', '').trim()
+      throw new VivimError('link-host-unreachable', detail || undefined, { cause })
     })
 
   async function offerOf(given: string, timeout?: number): Promise<HostOffer> {
@@ -116,15 +117,7 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
   return {
     send,
     at: (host: string) => privateBin(send, host),
-    /** A refusal is translated, but that of the rate limit names its seconds. The write is then repeated once. */
-    write: <T>(work: () => Promise<T>): Promise<T> =>
-      work().catch(async (error: unknown) => {
-        const words = (isVivimError(error, 'link-host-refused') && error.detail) || ''
-        const seconds = Number(/(?<![\w.,[])\d+(?![.,]?\d)/.exec(words)?.[0])
-        if (!(seconds <= MAX_WAIT_SECONDS)) throw error
-        await new Promise<void>((resolve) => context.after((seconds + 1) * 1000, resolve))
-        return await work()
-      }),
+    wait: (milliseconds: number) => new Promise<void>((resolve) => context.after(milliseconds, resolve)),
     offerOf,
     /** The directory shuffles its list, which spreads users over the hosts. */
     listed: async () => (await listed()).slice(0, MAX_LISTED),

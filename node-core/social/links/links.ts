@@ -10,7 +10,7 @@ import { decoded, type Handlers } from '../../contract/method.ts'
 import { findLink, hostedLinkOf, type LinkAddress, usesViewer } from '../../contract/social/links/address.ts'
 import { toBase64 } from '../../contract/social/links/cipher.ts'
 import { openLink, sendReply } from '../../contract/social/links/reader.ts'
-import { encryptComment, type GuestReply, replyFields } from '../../contract/social/links/replies.ts'
+import { type GuestReply, postComment, replyFields } from '../../contract/social/links/replies.ts'
 import { pageParts } from '../../contract/social/page-parts.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -20,6 +20,7 @@ import { createGuests } from './guests.ts'
 import { createHosts, type HostOffer } from './hosts.ts'
 import { hasThread, ownThreadOf, ownThreadRoutes } from './own-thread.ts'
 import { chosenHost, hasExpired, isLive, keyOf, mustDelete, uploadsByShare } from './store.ts'
+import { createUnreadable } from './unreadable.ts'
 import { createWatcher } from './watcher.ts'
 
 /** The methods of sharing that can end a hosted link, or that one rules out. */
@@ -49,8 +50,9 @@ export function createLinks(
   const stopping = new AbortController()
   const hosts = createHosts(deps, stopping.signal)
   const guests = createGuests(deps)
-  const watcher = createWatcher(deps, hosts, guests)
-  const reader = { send: hosts.send, random, now: () => clock.now() }
+  const unreadable = createUnreadable(deps)
+  const watcher = createWatcher(deps, hosts, guests, unreadable)
+  const reader = { send: hosts.send, wait: hosts.wait, random, now: () => clock.now() }
   const once = createOnce(context, 'links.retry-key')
   const exclusive = createLocks()
   const mayCall = createRateLimiter(clock, CALLS_PER_HOUR)
@@ -193,7 +195,11 @@ export function createLinks(
         const items = (await guests.list(account, share)).map((one) =>
           shown.has(one.id) ? one : { ...one, ended: true as const },
         )
-        return { items, next: null, mayAnswer }
+        const skipped = await unreadable.of(account, share)
+        const count = skipped.reduce((sum, one) => sum + one.count, 0)
+        const isAtHost = live && skipped.some((one) => one.thread === thread)
+        const hostPage = isAtHost ? hostedLinkOf({ ...live, secret: live.keys.secret }, undefined) : null
+        return { items, next: null, mayAnswer, ...(count > 0 && { unreadable: { count, hostPage } }) }
       },
       'web-links.answer': ({ share: id, text, key }, { account }) =>
         once(account, key, {
@@ -210,11 +216,9 @@ export function createLinks(
             }
             if (live) {
               spendCall(account)
-              const { encrypted, id: signed } = await encryptComment(live.keys.secret, draft, random, live.keys.privateKey)
-              await hosts.write(() => hosts.at(live.host).comment(live.id, encrypted))
-              reply.id = signed
+              reply.id = await postComment(reader, { ...live, secret: live.keys.secret }, draft, live.keys.privateKey)
             }
-            if (!(await guests.add(account, id, live ? keyOf(live) : ownThreadOf(share), [reply])))
+            if ((await guests.add(account, id, live ? keyOf(live) : ownThreadOf(share), [reply])).size > 0)
               throw new VivimError('link-thread-full')
             await made(reply.id)
             return reply
@@ -225,8 +229,8 @@ export function createLinks(
         spendCall(account)
         const { thread, reply: _reply, files, ...share } = await openLink(reader, addressIn(link))
         // A view may have been spent, so the share is shown even without its thread.
-        const replies = await thread().catch(() => undefined)
-        return { ...share, files: files.map((bytes) => bytes && toBase64(bytes)), replies }
+        const { replies, unreadable: skipped } = (await thread().catch(() => undefined)) ?? {}
+        return { ...share, files: files.map((bytes) => bytes && toBase64(bytes)), replies, unreadable: skipped }
       },
       async 'web-links.reply'({ link, ...draft }, { account }) {
         spendCall(account)

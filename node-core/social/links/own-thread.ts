@@ -58,7 +58,7 @@ export function ownThreadRoutes({ context, delivery, hosting, sharing }: LinksDe
       const fields = replyFields(draft.name, commentOf(draft), (await share.contents()).content.units)
       // The nonce is the id, so a request that is replayed adds nothing.
       const added = { id: toBase64(box.subarray(0, NONCE_BYTES)), by: 'guest' as const, time: context.clock.now(), ...fields }
-      if (!(await guests.add(account, id, ownThreadOf(share), [added]))) throw new VivimError('link-thread-full')
+      if ((await guests.add(account, id, ownThreadOf(share), [added])).size > 0) throw new VivimError('link-thread-full')
       return {}
     })
   }

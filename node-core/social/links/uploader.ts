@@ -9,6 +9,7 @@ import { findInvite } from '../../contract/social/invite-text.ts'
 import { parseHost } from '../../contract/social/links/address.ts'
 import { newSecret } from '../../contract/social/links/cipher.ts'
 import { latestEnd } from '../../contract/social/links/lifetime.ts'
+import { patiently } from '../../contract/social/links/privatebin.ts'
 import { newAuthorKeys } from '../../contract/social/links/replies.ts'
 import { encryptUpload } from '../../contract/social/links/upload.ts'
 import type { LinkedShare } from '../sharing/index.ts'
@@ -74,7 +75,7 @@ export async function uploadShare(
   const encrypted = await encryptUpload(keys.secret, upload, { ...offer, text, hasReplies: replies }, random)
 
   const host = hosts.at(offer.url)
-  const made = await hosts.write(async () => {
+  const made = await patiently(hosts.wait, async () => {
     if ((await requireOpen()).edition !== share.edition) throw new VivimError('conflict', 'The share was changed meanwhile.')
     return await host.create(encrypted, lifetime.name)
   })

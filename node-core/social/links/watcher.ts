@@ -14,15 +14,19 @@ import type { Guests } from './guests.ts'
 import type { Hosts } from './hosts.ts'
 import { nextLook } from './schedule.ts'
 import { CHECK_MS, hasExpired, isLive, keyOf, mustDelete, type StoredUpload, uploads, uploadsByShare } from './store.ts'
+import type { Unreadable } from './unreadable.ts'
 
 const FIRST_RETRY_MS = 15_000
 const LONGEST_RETRY_MS = 6 * HOUR
+
+/** Raise the number when a release can read more comments. Every open link is then checked at once, however long it has been quiet. */
+const lookKey = (upload: StoredUpload): string => `2 ${keyOf(upload)}`
 
 const deletion = z.object({ host: z.string(), id: z.string(), deleteToken: z.string().optional() })
 
 export type Watcher = ReturnType<typeof createWatcher>
 
-export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: Hosts, guests: Guests) {
+export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: Hosts, guests: Guests, unreadable: Unreadable) {
   const { clock, records } = context
   const looks = createCache<number>(context, {
     name: 'links.looked',
@@ -48,16 +52,17 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
   async function collect(account: Did, upload: StoredUpload): Promise<boolean> {
     const thread = keyOf(upload)
     // Noted first, so that a failure counts as a look too.
-    await withAllowance('protective', () => looks.put(account, thread, clock.now()))
+    await withAllowance('protective', () => looks.put(account, lookKey(upload), clock.now()))
     const document = await hosts.at(upload.host).read(upload.id)
     if (!document || !upload.keys) return document !== undefined
     const known = new Set((await guests.list(account, thread)).map(({ id }) => id))
-    const comments = document.comments.filter(({ id }) => !known.has(id))
-    if (comments.length === 0) return true
-    const { content, author } = await decryptUpload(upload.keys.secret, document)
-    const name = author?.name || author?.handle || ''
-    const replies = await decryptComments(comments, { ...upload.keys, author: name, units: content.units, now: clock.now() })
-    await guests.add(account, upload.share, thread, replies)
+    if (document.comments.every(({ id }) => known.has(id))) return true
+    // The upload only tells which quotations are real, so the comments are read even if the host has damaged it.
+    const { content, author } = (await decryptUpload(upload.keys.secret, document).catch(ignoreErrors('package-invalid'))) ?? {}
+    const about = { id: upload.id, author: author?.name || author?.handle || '', units: content?.units ?? [], now: clock.now() }
+    const read = await decryptComments(document.comments, { ...upload.keys, ...about }, (id) => known.has(id))
+    const refused = await guests.add(account, upload.share, thread, read.replies)
+    await unreadable.keep(account, upload, [...read.unreadable, ...document.comments.filter(({ id }) => refused.has(id))])
     return true
   }
 
@@ -131,7 +136,7 @@ export function createWatcher({ context, delivery, sharing }: LinksDeps, hosts: 
       nextLook({
         ...upload.link,
         active: Math.max(upload.created, await guests.lastArrival(account, keyOf(upload))),
-        last: (await looks.get(account, keyOf(upload))) ?? upload.created,
+        last: (await looks.get(account, lookKey(upload))) ?? upload.created,
       })
     if ((await due()) <= clock.now()) await look(account, upload).catch(ignoreErrors())
     return await due()

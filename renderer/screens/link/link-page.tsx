@@ -62,7 +62,10 @@ export function LinkPage({ link, name = '' }: { link: OpenedLink; name?: string 
       {thread.data && (
         <section className={css.thread} aria-label={text('links.thread')}>
           <h2>{text('links.thread')}</h2>
-          <ReplyBox link={link} earlier={thread.data} name={name} field={field} quote={quote} setQuote={setQuote} />
+          {thread.data.unreadable > 0 && (
+            <p className={social.soft}>{text('links.unreadable', { count: thread.data.unreadable })}</p>
+          )}
+          <ReplyBox link={link} earlier={thread.data.replies} name={name} field={field} quote={quote} setQuote={setQuote} />
           <PassageButton
             within={article}
             units={content.units}

@@ -16,7 +16,7 @@ import { Pending } from '../../components/social/controls.tsx'
 import { AppQueryClient } from '../../queries/query-client.ts'
 import { LinkPage } from './link-page.tsx'
 
-interface Props extends Omit<ReaderDeps, 'send'> {
+interface Props extends Omit<ReaderDeps, 'send' | 'wait'> {
   fetch: Fetch
   /** The site's address, if this is its viewer. It shows uploads on link hosts, and a node's viewer shows that node's links. */
   site?: string
@@ -56,6 +56,8 @@ const sendWith =
     }
   }
 
+const wait: ReaderDeps['wait'] = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds))
+
 function Shared({ fetch, site, random, now }: Props) {
   const text = useText()
   const { data, error } = useQuery({
@@ -67,7 +69,7 @@ function Shared({ fetch, site, random, now }: Props) {
     async queryFn() {
       const address = findLink(site ? location.hash : location.origin + location.pathname + location.hash.split(/[^#\w-]/)[0])
       if (address?.kind !== (site ? 'hosted' : 'own')) throw new VivimError('package-invalid')
-      return await openLink({ send: sendWith(fetch, address), random, now }, address)
+      return await openLink({ send: sendWith(fetch, address), random, now, wait }, address)
     },
   })
   const title = (!data?.content.warning && data?.content.title) || text('content.page.shared')

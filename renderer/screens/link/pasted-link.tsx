@@ -26,11 +26,11 @@ export default function PastedLink({ pasted, close }: { pasted: string; close():
   const [link, setLink] = useState<OpenedLink>()
   const address = findLink(pasted)
   async function open(call: Call): Promise<void> {
-    const { files, replies, ...share } = await call(webLinks['web-links.open'], { link: pasted })
+    const { files, replies, unreadable = 0, ...share } = await call(webLinks['web-links.open'], { link: pasted })
     setLink({
       ...share,
       files: files.map((file) => (file === null ? null : fromBase64(file))),
-      thread: async () => replies,
+      thread: async () => replies && { replies, unreadable },
       reply: async (draft) => ({
         ...draft,
         ...(await call(webLinks['web-links.reply'], { link: pasted, ...draft })),

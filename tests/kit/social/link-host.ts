@@ -7,9 +7,11 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { findLink } from '../../../node-core/contract/social/links/address.ts'
-import { decryptMessage } from '../../../node-core/contract/social/links/cipher.ts'
+import { decryptMessage, encryptMessage } from '../../../node-core/contract/social/links/cipher.ts'
 import { privateBin } from '../../../node-core/contract/social/links/privatebin.ts'
 import { openLink, type ReaderDeps } from '../../../node-core/contract/social/links/reader.ts'
 
@@ -18,7 +20,7 @@ interface Document {
   ct: string
   token: string
   expires: number | undefined
-  comments: object[]
+  comments: Record<string, unknown>[]
 }
 export type Operation = 'page' | 'create' | 'read' | 'comment' | 'delete'
 
@@ -28,6 +30,10 @@ const defaults = () => ({
   /** Replaces the lifetime that was asked for. */
   forced: undefined as number | undefined,
   discussions: true,
+  /** 2.1.1 checks the ids that a comment authenticates, and its page always adds them. */
+  version: '2.1.1' as '2.0.6' | '2.1.1',
+  /** The option `discussionrequireauthenticatedids` of 2.1.1. */
+  requiresIds: false,
   compression: 'zlib',
   formatters: ['plaintext', 'markdown'],
   /** The hosts that it lists at `/directory`, as PrivateBin's directory does. */
@@ -74,6 +80,9 @@ export async function linkHost(now: () => number = Date.now) {
       return { id, v: 2, adata: found.adata, ct: found.ct, meta: lifetime, comments: found.comments }
     }
     if (found.adata[2] !== 1) return undefined
+    const ids = (adata as unknown[] | undefined)?.slice(8) ?? []
+    const isAccepted = ids.length === 0 ? !settings.requiresIds : isDeepStrictEqual(ids, [id, parentid])
+    if (settings.version === '2.1.1' && !isAccepted) return undefined
     found.comments.push({ id: made, parentid, v: 2, adata, ct, meta: { created: Math.floor(now() / 1000) } })
     return { id: made }
   }
@@ -96,8 +105,16 @@ export async function linkHost(now: () => number = Date.now) {
     else refuse(response)
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    url,
+    /** Comments as the host's own page does. */
+    async commentOnPage(link: string | null, nickname: string, comment: string): Promise<void> {
+      const { id, secret } = hostedAddress(link)
+      const beside: Parameters<typeof encryptMessage>[3] = { ids: settings.version === '2.1.1' ? [id, id] : [] }
+      const encrypted = await encryptMessage(secret, JSON.stringify({ comment, nickname }), randomBytes, beside, 'zlib')
+      await privateBin(guestDeps.send, url).comment(id, encrypted)
+    },
     documents,
     requests,
     settings,
@@ -122,6 +139,7 @@ export const guestDeps: ReaderDeps = {
   },
   random: randomBytes,
   now: Date.now,
+  wait: setTimeout,
 }
 
 export function addressOf(link: string | null) {
@@ -130,8 +148,17 @@ export function addressOf(link: string | null) {
   return address
 }
 
+export function hostedAddress(link: string | null) {
+  const address = addressOf(link)
+  if (address.kind !== 'hosted') throw new Error(`Not a hosted link: ${link}`)
+  return address
+}
+
 /** Opens a link as the link page does. */
 export const visit = (link: string | null) => openLink(guestDeps, addressOf(link))
+
+/** The replies that the link page shows. */
+export const threadOf = async (link: string | null) => (await (await visit(link)).thread())?.replies
 
 /** The text that the host's own page shows. */
 export async function hostPageOf(link: string | null): Promise<string> {

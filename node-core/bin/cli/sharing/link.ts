@@ -1,13 +1,14 @@
 /** `vivim share --link-host`. */
 import type { restoredLinks } from '../../../contract/api/social/restored-links.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
+import type { webLinks } from '../../../contract/api/social/web-links.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Output } from '../../../contract/method.ts'
 import { parseHost } from '../../../contract/social/links/address.ts'
 import type { GuestReply } from '../../../contract/social/links/replies.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
-import { formatDateTime, oneLine } from '../format.ts'
+import { formatDateTime, oneLine, pluralize } from '../format.ts'
 import { indented } from '../social.ts'
 import type { ShareValues } from './options.ts'
 
@@ -81,6 +82,12 @@ export const guestReplyLines = ({ by, name, time, quote, text }: GuestReply): st
   ...(quote ? [`  > ${oneLine(quote)}`] : []),
   ...indented(text),
 ]
+
+export function unreadableLines({ unreadable }: Output<(typeof webLinks)['web-links.replies']>): string[] {
+  if (!unreadable) return []
+  const where = unreadable.hostPage ? ` Try the host’s page: ${unreadable.hostPage}` : ''
+  return [`VIVIM could not read ${pluralize(unreadable.count, 'comment')}.${where}`]
+}
 
 export function restoredLinkLines({ items }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
   if (items.length === 0) return ['No restored link waits for a check.']

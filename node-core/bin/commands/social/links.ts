@@ -4,7 +4,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { guestLimits } from '../../../contract/social/links/replies.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { pluralize } from '../../cli/format.ts'
-import { guestReplyLines, hostedLines, restoredLinkLines, uploadShare } from '../../cli/sharing/link.ts'
+import { guestReplyLines, hostedLines, restoredLinkLines, unreadableLines, uploadShare } from '../../cli/sharing/link.ts'
 import { shareOptions } from '../../cli/sharing/options.ts'
 import { pageLines, printResult } from '../../cli/social.ts'
 import { textUpTo } from '../../cli/values/validators.ts'
@@ -66,7 +66,10 @@ export const linkCommands: readonly Command[] = [
           if (answer !== undefined) await node.call('web-links.answer', { share, text: answer }, signal)
           return await node.call('web-links.replies', { share }, signal)
         },
-        pageLines('No replies.', guestReplyLines),
+        (thread) => [
+          ...pageLines(thread.unreadable ? 'No readable replies.' : 'No replies.', guestReplyLines)(thread),
+          ...unreadableLines(thread),
+        ],
       ),
   }),
 ]

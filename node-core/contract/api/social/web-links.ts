@@ -100,7 +100,13 @@ export const webLinks = defineMethods({
     shows: ['named post'],
     summary: 'Lists the replies that have come through a share’s links, and your answers, oldest first. Contacts no host.',
     input: z.strictObject({ share: postId }),
-    output: pageOf(guestReply).extend({ mayAnswer: z.boolean() }),
+    output: pageOf(guestReply).extend({
+      mayAnswer: z.boolean(),
+      unreadable: z
+        .object({ count, hostPage: z.string().nullable().describe('The host’s own page, while it still has some of them.') })
+        .optional()
+        .describe('Present if a link host had comments that this release cannot read, or more than the limit.'),
+    }),
     errors: ['not-found'],
   },
   'web-links.answer': {
@@ -121,6 +127,7 @@ export const webLinks = defineMethods({
       invite: z.string().optional(),
       maySave: z.boolean().optional().describe('True if the author allows saving it.'),
       replies: z.array(guestReply).optional().describe('Absent if the link takes no replies.'),
+      unreadable: count.optional().describe('How many more comments its host has, which could not be read.'),
     }),
     errors: ['not-found', 'package-invalid', 'peer-unreachable', ...hostErrors],
   },

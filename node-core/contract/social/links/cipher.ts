@@ -10,7 +10,7 @@ const ITERATIONS = 100_000
 const SECRET_BYTES = 32
 
 /** IV, salt, iterations, key bits, tag bits, cipher, mode and compression. A stranger chooses the iterations, so they are bounded. */
-export const cipherParameters = z.tuple([
+const cipherParameters = z.tuple([
   z.string().max(24),
   z.string().max(14),
   z.int().min(1).max(ITERATIONS),
@@ -22,6 +22,11 @@ export const cipherParameters = z.tuple([
 ])
 type Parameters = z.output<typeof cipherParameters>
 export type Compression = Parameters[7]
+const PARAMETER_COUNT = 8
+
+/** What is authenticated beside the cipher's parameters: a document's settings, or a comment's place in its discussion. */
+type Authenticated =
+  { settings: [formatter: string, discussion: 0 | 1, burn: 0] } | { ids: [] | [document: string, parent: string] }
 
 export function toBase64(bytes: Uint8Array): string {
   let binary = ''
@@ -82,19 +87,16 @@ async function gcm(
   return new Uint8Array(await crypto.subtle[mode](cipher, key, data))
 }
 
-/**
- * A document has `settings`, which are authenticated with it. A comment has none.
- * The default is no compression, which every host's page can read. A host that has turned compression off reads nothing else.
- */
+/** The default is no compression, which every host's page can read. A host that has turned compression off reads nothing else. */
 export async function encryptMessage(
   secret: string,
   json: string,
   random: Random,
-  settings?: [formatter: string, discussion: 0 | 1, burn: 0],
+  beside: Authenticated = { ids: [] },
   compression: Compression = 'none',
 ): Promise<{ v: 2; adata: unknown; ct: string }> {
   const parameters: Parameters = [toBase64(random(16)), toBase64(random(8)), ITERATIONS, 256, 128, 'aes', 'gcm', compression]
-  const adata = settings ? [parameters, ...settings] : parameters
+  const adata = 'settings' in beside ? [parameters, ...beside.settings] : [...parameters, ...beside.ids]
   // PrivateBin's “zlib” is raw DEFLATE.
   const packed = compression === 'zlib' ? await through(utf8(json), new CompressionStream('deflate-raw'), Infinity) : utf8(json)
   return { v: 2, adata, ct: toBase64(await gcm('encrypt', secret, parameters, adata, packed)) }
@@ -108,7 +110,7 @@ export async function decryptMessage<T>(
   limit: number,
 ): Promise<T> {
   try {
-    const parameters = cipherParameters.parse(Array.isArray(adata[0]) ? adata[0] : adata)
+    const parameters = cipherParameters.parse(Array.isArray(adata[0]) ? adata[0] : adata.slice(0, PARAMETER_COUNT))
     const packed = await gcm('decrypt', secret, parameters, adata, fromBase64(ct))
     if (packed.length > limit) throw new VivimError('too-large')
     const plain = parameters[7] === 'zlib' ? await through(packed, new DecompressionStream('deflate-raw'), limit) : packed

@@ -1,7 +1,7 @@
 /** A client of PrivateBin's JSON API. The host is a stranger, so every answer is bounded and validated. */
 import { z } from 'zod'
 import { attempt } from '../../attempt.ts'
-import { VivimError } from '../../errors.ts'
+import { isVivimError, VivimError } from '../../errors.ts'
 
 /** A GET, or a POST with `body`. Errors: `link-host-unreachable`; `too-large` beyond `limit` bytes. */
 export type Send = (
@@ -14,18 +14,19 @@ export const MAX_CIPHERTEXT = 10_000_000
 /** A document of that size, with its comments. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
 const MAX_ANSWER_BYTES = 64 * 1024
-/** Each comment costs a key derivation, so later ones are not read. */
-const MAX_COMMENTS = 300
+/** By default, PrivateBin takes one write from an address every ten seconds. */
+const MAX_WAIT_SECONDS = 20
 
 export const uploadId = z.string().regex(/^[\da-f]{16}$/)
-const message = z.object({ adata: z.array(z.unknown()).max(8), ct: z.string() })
-const comment = message.extend({
-  id: uploadId,
-  ct: z.string().max(64 * 1024),
-  meta: z.object({ created: z.int().min(0).max(1e11).optional() }).catch({}),
-})
-export type HostComment = z.output<typeof comment>
-const hostDocument = message.extend({
+/** `received` is the host's whole entry, in whatever form. An entry without a valid id is named by its position. */
+export interface HostComment {
+  id: string
+  received: unknown
+}
+const named = z.object({ id: uploadId })
+const hostDocument = z.object({
+  adata: z.array(z.unknown()).max(8),
+  ct: z.string(),
   // PHP writes an empty object as an array.
   meta: z.union([
     z.object({ time_to_live: z.number().min(0).max(1e10).optional() }),
@@ -34,7 +35,9 @@ const hostDocument = message.extend({
   comments: z
     .array(z.unknown())
     .default([])
-    .transform((all) => all.slice(0, MAX_COMMENTS).flatMap((one) => comment.safeParse(one).data ?? [])),
+    .transform((all) =>
+      all.map((received, at): HostComment => ({ id: named.safeParse(received).data?.id ?? `${at}`, received })),
+    ),
 })
 export type HostDocument = z.output<typeof hostDocument>
 const refusal = z.object({ status: z.literal(1), message: z.string().catch('') })
@@ -64,6 +67,24 @@ async function call<T>(send: Send, url: string, schema: z.ZodType<T>, body?: obj
   return parsed.data
 }
 
+/** A refusal is translated, but that of the rate limit names its seconds. */
+export function secondsToWait(error: unknown): number | undefined {
+  const words = (isVivimError(error, 'link-host-refused') && error.detail) || ''
+  const [seconds] = /(?<![\w.,[])\d+(?![.,]?\d)/.exec(words) ?? []
+  return seconds === undefined ? undefined : Number(seconds)
+}
+
+export type Wait = (milliseconds: number) => Promise<void>
+
+/** Repeats a write once if the host's rate limit has refused it. */
+export const patiently = <T>(wait: Wait, write: () => Promise<T>): Promise<T> =>
+  write().catch(async (error: unknown) => {
+    const seconds = secondsToWait(error)
+    if (seconds === undefined || seconds > MAX_WAIT_SECONDS) throw error
+    await wait((seconds + 1) * 1000)
+    return await write()
+  })
+
 /** Every function can fail with `link-host-unreachable`, `link-host-busy` or `link-host-invalid`, and writes with `link-host-refused`. */
 export const privateBin = (send: Send, host: string) => ({
   create: (encrypted: object, expire: string) =>
@@ -74,7 +95,6 @@ export const privateBin = (send: Send, host: string) => ({
       if (error instanceof VivimError && error.code === 'link-host-refused') return undefined
       throw error
     }),
-  comment: (id: string, encrypted: object) =>
-    call(send, host, z.object({ id: uploadId }), { ...encrypted, pasteid: id, parentid: id }),
+  comment: (id: string, encrypted: object) => call(send, host, named, { ...encrypted, pasteid: id, parentid: id }),
   delete: (id: string, deletetoken: string) => call(send, host, success, { pasteid: id, deletetoken }),
 })

@@ -5,29 +5,28 @@ import { ignoreErrors, VivimError } from '../../errors.ts'
 import { postLimits } from '../post.ts'
 import { NONCE_BYTES, openBox, openLinkPackage, parseJson, sealBox } from '../share-package.ts'
 import type { HostedAddress, LinkAddress, OwnAddress } from './address.ts'
-import { type Random, toBase64, utf8 } from './cipher.ts'
-import { privateBin, type Send } from './privatebin.ts'
+import { toBase64, utf8 } from './cipher.ts'
+import { privateBin } from './privatebin.ts'
 import {
+  type CommentDeps,
   commentOf,
   decryptComments,
-  encryptComment,
   type GuestDraft,
   type GuestReply,
   guestLimits,
   guestReply,
+  postComment,
   replyFields,
 } from './replies.ts'
 import { decryptUpload, type Upload } from './upload.ts'
 
 export interface OpenedLink extends Omit<Upload, 'publicKey'> {
   /** Undefined if the link takes no replies. It is separate, so that the share can be shown first. */
-  thread(): Promise<GuestReply[] | undefined>
+  thread(): Promise<{ replies: GuestReply[]; unreadable: number } | undefined>
   /** Returns the reply as the others will see it. */
   reply(draft: GuestDraft): Promise<GuestReply>
 }
-export interface ReaderDeps {
-  send: Send
-  random: Random
+export interface ReaderDeps extends CommentDeps {
   now(): number
 }
 
@@ -44,11 +43,9 @@ function requireSuccess(status: number): void {
 }
 
 /** Posts a guest's reply, and returns its id. */
-export async function sendReply({ send, random }: ReaderDeps, address: LinkAddress, draft: GuestDraft): Promise<string> {
-  if (address.kind === 'hosted') {
-    const { encrypted } = await encryptComment(address.secret, draft, random)
-    return (await privateBin(send, address.host).comment(address.id, encrypted)).id
-  }
+export async function sendReply(deps: ReaderDeps, address: LinkAddress, draft: GuestDraft): Promise<string> {
+  if (address.kind === 'hosted') return await postComment(deps, address, draft)
+  const { send, random } = deps
   const { origin, id, key } = address
   const nonce = random(NONCE_BYTES)
   const box = await sealBox(key, replyPurpose(id), utf8(JSON.stringify(draft)), nonce)
@@ -62,8 +59,15 @@ async function openHosted({ send, now }: ReaderDeps, { host, id, secret }: Hoste
   if (!document) throw new VivimError('not-found')
   const { publicKey, hasReplies, ...share } = await decryptUpload(secret, document)
   const author = share.author?.name || share.author?.handle || ''
-  const thread = { secret, publicKey, author, units: share.content.units, now: now() }
-  return { ...share, thread: async () => (hasReplies ? await decryptComments(document.comments, thread) : undefined) }
+  return {
+    ...share,
+    async thread() {
+      if (!hasReplies) return undefined
+      const thread = { id, secret, publicKey, author, units: share.content.units, now: now() }
+      const { replies, unreadable } = await decryptComments(document.comments, thread)
+      return { replies, unreadable: unreadable.length }
+    },
+  }
 }
 
 async function openOwn({ send }: ReaderDeps, { origin, id, key }: OwnAddress): Promise<Omit<OpenedLink, 'reply'>> {
@@ -78,7 +82,8 @@ async function openOwn({ send }: ReaderDeps, { origin, id, key }: OwnAddress): P
       const answer = await send(`${origin}/s/${id}/replies`, { headers: {}, limit: MAX_THREAD_BYTES })
       if (answer.status === 404) return undefined
       requireSuccess(answer.status)
-      return parseJson(z.array(guestReply).max(2 * guestLimits.replies), await openBox(key, threadPurpose(id), answer.body))
+      const plain = await openBox(key, threadPurpose(id), answer.body)
+      return { replies: parseJson(z.array(guestReply).max(2 * guestLimits.replies), plain), unreadable: 0 }
     },
   }
 }

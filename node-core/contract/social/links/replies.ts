@@ -5,10 +5,11 @@
 import { z } from 'zod'
 import { findPassage } from '../../../text/passages.ts'
 import { time } from '../../api/fields.ts'
-import { ignoreErrors } from '../../errors.ts'
+import { ignoreErrors, isVivimError } from '../../errors.ts'
 import type { PostUnit } from '../post.ts'
+import type { HostedAddress } from './address.ts'
 import { decryptMessage, encryptMessage, fromBase64, type Random, toBase64, utf8 } from './cipher.ts'
-import type { HostComment } from './privatebin.ts'
+import { type HostComment, patiently, privateBin, type Send, secondsToWait, type Wait } from './privatebin.ts'
 
 export const guestLimits = { name: 60, text: 4000, quote: 500, replies: 300 } as const
 
@@ -81,19 +82,38 @@ const commentBody = z.object({
     .catch(undefined),
 })
 
-/** With `privateKey`, the comment is signed as the author's. Returns the signed comment's reply id too. */
-export async function encryptComment(
-  secret: string,
+export interface CommentDeps {
+  send: Send
+  random: Random
+  wait: Wait
+}
+
+/**
+ * Posts a comment, and returns its reply's id. With `privateKey`, the comment is signed as the author's.
+ *
+ * A host can require that a comment authenticates the ids of its document and parent, and does not tell whether it does. VIVIM 0.10.0
+ * cannot read such a comment, so the ids are added only after a refusal.
+ */
+export async function postComment(
+  { send, random, wait }: CommentDeps,
+  { host, id, secret }: Omit<HostedAddress, 'kind'>,
   draft: GuestDraft,
-  random: Random,
   privateKey?: string,
-): Promise<{ encrypted: object; id: string }> {
+): Promise<string> {
   const comment = commentOf(draft)
   const nonce = toBase64(random(12))
   const key = privateKey && (await crypto.subtle.importKey('pkcs8', fromBase64(privateKey), curve, false, ['sign']))
   const signature = key && toBase64(new Uint8Array(await crypto.subtle.sign(curve, key, signedBytes(nonce, comment))))
-  const body = { comment, nickname: draft.name, ...(signature && { vivim: { nonce, signature } }) }
-  return { encrypted: await encryptMessage(secret, JSON.stringify(body), random), id: `signed ${nonce}` }
+  const json = JSON.stringify({ comment, nickname: draft.name, ...(signature && { vivim: { nonce, signature } }) })
+  async function post(ids: [] | [string, string]): Promise<{ id: string }> {
+    const encrypted = await encryptMessage(secret, json, random, { ids })
+    return await patiently(wait, () => privateBin(send, host).comment(id, encrypted))
+  }
+  const posted = await post([]).catch((error: unknown) => {
+    if (!isVivimError(error, 'link-host-refused') || secondsToWait(error) !== undefined) throw error
+    return post([id, id])
+  })
+  return signature ? `signed ${nonce}` : posted.id
 }
 
 async function isSigned(publicKey: string, { comment, vivim }: z.output<typeof commentBody>): Promise<boolean> {
@@ -107,6 +127,8 @@ async function isSigned(publicKey: string, { comment, vivim }: z.output<typeof c
 }
 
 interface Thread {
+  /** The upload's id. */
+  id: string
   secret: string
   publicKey: string
   /** The author's name, which no comment can change. */
@@ -115,18 +137,47 @@ interface Thread {
   now: number
 }
 
-/** Oldest first. Leaves out what cannot be decrypted, and copies of the author's replies, which anyone with the link can post. */
-export async function decryptComments(comments: readonly HostComment[], thread: Thread): Promise<GuestReply[]> {
-  const { secret, publicKey, author, units, now } = thread
-  const replies = new Map<string, GuestReply>()
-  for (const comment of comments) {
-    const body = await decryptMessage(secret, comment, commentBody, 256 * 1024).catch(ignoreErrors('package-invalid'))
-    if (!body?.comment.trim()) continue
-    const by = (await isSigned(publicKey, body)) ? 'author' : 'guest'
-    const id = by === 'author' ? `signed ${body.vivim?.nonce}` : comment.id
-    const time = Math.min(now, (comment.meta.created ?? Infinity) * 1000)
-    if (!replies.has(id))
-      replies.set(id, { id, by, time, ...replyFields(by === 'author' ? author : body.nickname, body.comment, units) })
+const hostComment = z.object({
+  adata: z.array(z.unknown()),
+  ct: z.string().max(64 * 1024),
+  parentid: z.unknown().optional(),
+  meta: z.object({ created: z.int().min(0).max(1e11).optional() }).catch({}),
+})
+
+/** From PrivateBin 2.1, two ids can follow the cipher's eight parameters. If they differ from the comment's place, it was moved. */
+const isInPlace = ({ adata, parentid }: z.output<typeof hostComment>, upload: string): boolean =>
+  adata.length === 8 || (adata.length === 10 && adata[8] === upload && adata[9] === parentid)
+
+async function readComment({ id, received }: HostComment, thread: Thread): Promise<GuestReply | undefined> {
+  const comment = hostComment.safeParse(received).data
+  if (!comment || !isInPlace(comment, thread.id)) return undefined
+  const body = await decryptMessage(thread.secret, comment, commentBody, 256 * 1024).catch(ignoreErrors('package-invalid'))
+  if (!body) return undefined
+  const isAuthor = await isSigned(thread.publicKey, body)
+  return {
+    id: isAuthor ? `signed ${body.vivim?.nonce}` : id,
+    by: isAuthor ? 'author' : 'guest',
+    time: Math.min(thread.now, (comment.meta.created ?? Infinity) * 1000),
+    ...replyFields(isAuthor ? thread.author : body.nickname, body.comment, thread.units),
   }
-  return [...replies.values()].sort((a, b) => a.time - b.time)
+}
+
+/**
+ * `replies` are oldest first, without empty ones and without copies of the author's, which anyone with the link can post. `unreadable`
+ * are the comments that gave no reply. Each comment costs a key derivation, so those beyond the limit are unreadable too.
+ */
+export async function decryptComments(
+  comments: readonly HostComment[],
+  thread: Thread,
+  isKnown: (id: string) => boolean = () => false,
+): Promise<{ replies: GuestReply[]; unreadable: HostComment[] }> {
+  const replies = new Map<string, GuestReply>()
+  const unreadable: HostComment[] = []
+  for (const [at, comment] of comments.entries()) {
+    if (isKnown(comment.id)) continue
+    const reply = at < guestLimits.replies ? await readComment(comment, thread) : undefined
+    if (!reply) unreadable.push(comment)
+    else if ((reply.text || reply.quote) && !replies.has(reply.id)) replies.set(reply.id, reply)
+  }
+  return { replies: [...replies.values()].sort((a, b) => a.time - b.time), unreadable }
 }

@@ -47,7 +47,8 @@ export async function encryptUpload(
   })
   const json = JSON.stringify({ paste: page.text, vivim: { version: 1, ...share, files: placed } })
   if (new Blob([json]).size > MAX_INFLATED_BYTES) throw new VivimError('link-too-large')
-  const encrypted = await encryptMessage(secret, json, random, [page.formatter, page.hasReplies ? 1 : 0, 0], page.compression)
+  const discussion = page.hasReplies ? 1 : 0
+  const encrypted = await encryptMessage(secret, json, random, { settings: [page.formatter, discussion, 0] }, page.compression)
   if (encrypted.ct.length > MAX_CIPHERTEXT) throw new VivimError('link-too-large')
   return encrypted
 }

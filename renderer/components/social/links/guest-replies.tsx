@@ -1,6 +1,7 @@
 import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { guestLimits } from '../../../../node-core/contract/social/links/replies.ts'
+import { ExternalLink } from '../../../../node-core/view/markdown/elements.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { withoutSaved } from '../../../queries/drafts.ts'
 import { useMessageDraft } from '../../../queries/message-draft.ts'
@@ -8,26 +9,43 @@ import { useRead } from '../../../queries/social.ts'
 import { ActionButton } from '../../forms/action-button.tsx'
 import { TextArea } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
+import { Notice } from '../../notice.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
 import { ReplyList } from './reply-list.tsx'
 
+interface Props {
+  share: string
+  /** True if the page already has a field that answers the guests. */
+  hasAnswerField?: boolean
+}
+
 /** The replies that came through an own share's link, apart from those of friends. Renders nothing for a share without any. */
-export function GuestReplies({ share }: { share: string }) {
+export function GuestReplies({ share, hasAnswerField = false }: Props) {
   const text = useText()
   const { data } = useRead(webLinks['web-links.replies'], { share })
-  const isShown = data !== undefined && (data.items.length > 0 || data.mayAnswer)
+  const isShown = data !== undefined && (data.items.length > 0 || data.mayAnswer || data.unreadable !== undefined)
   const hosted = useRead(shares['shares.get'], { share }, { enabled: isShown }).data?.hostedLink
   if (!isShown) return null
   const [earlier, current] = [data.items.filter(({ ended }) => ended), data.items.filter(({ ended }) => !ended)]
   return (
     <section className={css.thread} aria-label={text('links.guests')}>
       <h2>{text('links.guests')}</h2>
-      {(current.length > 0 || data.mayAnswer) && (
+      {(current.length > 0 || (data.mayAnswer && !data.unreadable?.hostPage)) && (
         <p className={social.soft}>{text(current.length > 0 ? 'links.guests.about' : 'links.guests.none')}</p>
       )}
       <ReplyList replies={current} />
-      {data.mayAnswer && current.length > 0 && <Answer share={share} />}
+      {data.unreadable && (
+        <Notice kind="warning">
+          <p role="status">{text('links.unreadable', { count: data.unreadable.count })}</p>
+          {data.unreadable.hostPage ? (
+            <ExternalLink address={data.unreadable.hostPage}>{text('links.unreadable.open')}</ExternalLink>
+          ) : (
+            <p>{text('links.unreadable.ended')}</p>
+          )}
+        </Notice>
+      )}
+      {data.mayAnswer && current.length > 0 && !hasAnswerField && <Answer share={share} />}
       {hosted?.state === 'live' && hosted.replies && (
         <div>
           <ActionButton label={text('links.check')} action={(call) => call(webLinks['web-links.check'], { share })} />
