@@ -86,7 +86,7 @@ export async function sendOtherKinds(ada: ProcessNode, bo: ProcessNode, { circle
   await ada.call('calls.ice', { id, ice: [{ candidate: 'candidate:1 1 udp 1 127.0.0.1 9 typ host' }] })
   await ada.call('calls.end', { id })
 
-  await done(bo.call('reports.create', { who: ada.did, comment: 'A test', forward: true }))
+  await done(bo.call('reports.create', { who: ada.did, comment: 'A test' }))
   await done(ada.call('circles.remove', { circle, who: bo.did }))
   await done(ada.call('people.remove-follower', { who: bo.did }))
   await done(ada.call('people.unfollow', { who: bo.did }))

@@ -1,5 +1,7 @@
 import { afterAll, expect, it } from 'vitest'
+import { createCache } from '../../node-core/base/cache/index.ts'
 import type { InputOf } from '../../node-core/bin/client/client.ts'
+import { reportMessage } from '../../node-core/social/people/index.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds } from '../kit/social/feed.ts'
 
@@ -20,12 +22,40 @@ async function share(comment: string, policy: InputOf<'shares.create'>['policy']
   await settled(operator, bo)
   return created
 }
+/** Sends a report as release 0.10.0 forwards it. */
+async function forward(about: string, body: { posts: string[]; comment: string; include?: boolean | undefined }): Promise<void> {
+  await bo.context.records(bo.did).update((batch) => bo.delivery.send(batch, bo.did, reportMessage, body, [about]))
+  await settled(operator, bo)
+}
 /** Files a report, and returns the posts that the operator sees in it. */
 async function report(from: Pick<typeof bo, 'call'>, post: string, more: Partial<InputOf<'reports.create'>> = {}) {
-  const { id } = await from.call('reports.create', { who: ada.did, posts: [post], forward: from === bo, ...more })
+  const { id } = await from.call('reports.create', { who: ada.did, posts: [post], ...more })
+  if (from === bo) await forward(more.who ?? ada.did, { posts: [post], comment: '', include: more.include })
   await settled(operator, bo)
   return (await operator.call('reports.list', {})).items.find((one) => one.id === id)?.reported
 }
+
+const reportsWith = async (comment: string) =>
+  (await operator.call('reports.list', {})).items.filter((one) => one.comment === comment)
+const reportNotices = async () => (await operator.call('notifications.list', {})).items.filter(({ kind }) => kind === 'report')
+
+it('forwards no report to a VIVIM node', async () => {
+  expect(await bo.call('reports.create', { who: ada.address, comment: 'Rude', forward: true })).toMatchObject({
+    forwarded: false,
+  })
+  await settled(operator, bo)
+  expect(await reportsWith('Rude')).toEqual([])
+})
+
+it('drops a report about the operator that another node sends', async () => {
+  await bo.call('people.follow', { who: operator.address })
+  await forward(operator.did, { posts: [], comment: 'Bossy' })
+  expect([await reportsWith('Bossy'), await reportNotices()]).toEqual([[], []])
+})
+
+it('refuses a hosted user’s report about the operator', async () => {
+  await expect(cy.call('reports.create', { who: operator.did })).rejects.toMatchObject({ code: 'forbidden' })
+})
 
 it('shows a public post as it was when it was first reported', async () => {
   const { id, url } = await share('Buy pills', { public: true })
@@ -45,8 +75,8 @@ it.each([
 
 it('does not open a private post to a reporter or an operator who only knows its id', async () => {
   const { id } = await share('For Cy alone', { people: [cy.address] })
-  for (const from of [bo, operator])
-    expect(await report(from, id, { include: true, forward: true })).toEqual([{ id, public: false, removable: false }])
+  expect(await report(bo, id, { include: true })).toEqual([{ id, public: false, removable: false }])
+  expect(await report(operator, id, { include: true })).toEqual([])
 })
 
 it('does not show a post in a report about someone who did not write it', async () => {
@@ -138,4 +168,16 @@ it('refuses to take down a private post, a draft or another node’s post', asyn
   ]
   for (const { id } of others)
     await expect(operator.call('reports.take-down', { post: id })).rejects.toMatchObject({ code: 'not-found' })
+})
+
+it('deletes the reports about the operator that an earlier release stored', async () => {
+  const filed = await operator.call('reports.create', { who: bo.address, comment: 'Stored' })
+  const limits = () => ({ items: 10, bytes: Infinity })
+  const stored = () =>
+    createCache(bo.context, { name: 'people.report', source: 'post', subject: 'requests', time: () => filed.time, limits })
+  await stored().put(bo.did, filed.id, filed)
+  expect((await bo.call('reports.list', {})).items.map(({ id }) => id)).not.toContain(filed.id)
+  await bo.stop()
+  await bo.start()
+  await expect.poll(() => stored().get(bo.did, filed.id)).toBeUndefined()
 })

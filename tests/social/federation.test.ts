@@ -211,11 +211,18 @@ describe('incoming activities', () => {
     expect(await itemWith(alice, 'The original')).toMatchObject({ author: { id: author.id }, resharedBy: { id: bob.id } })
   })
 
-  it('renames a contact on a profile Update, and lists an abuse report on a Flag', async () => {
+  it('renames a contact on a profile Update, and keeps a Flag about the operator from them', async () => {
     await send(bob, 'Update', { ...bob.document, name: 'Renamed' })
     expect((await alice.call('people.list', {})).items).toContainEqual(expect.objectContaining({ id: bob.id, name: 'Renamed' }))
     await send(bob, 'Flag', [me], { content: 'Off topic' })
-    expect((await alice.call('reports.list', {})).items[0]).toMatchObject({ from: { id: bob.id }, comment: 'Off topic' })
+    expect((await alice.call('reports.list', {})).items.map(({ comment }) => comment)).not.toContain('Off topic')
+  })
+
+  it('lists a Flag about a hosted account for the operator', async () => {
+    const { did } = await alice.call('accounts.create', {})
+    await alice.client(did).call('profile.set', { handle: 'hosted' })
+    await send(bob, 'Flag', [actorOf({ url: alice.url, did })], { content: 'Spam again' })
+    expect((await alice.call('reports.list', {})).items[0]).toMatchObject({ from: { id: bob.id }, comment: 'Spam again' })
   })
 
   it.each(['Undo', 'Block', 'Delete'])(

@@ -141,15 +141,13 @@ it('removes a follower when the user blocks that person, and ignores that person
   expect([await feedIds(alice, { person: bob.did }), await requestsOf(alice)]).toEqual([[], []])
 })
 
-it('forwards an abuse report to the reported person’s node only when the reporter chooses to forward it', async () => {
+it('closes a report, and keeps the others open', async () => {
   const { id } = await alice.call('reports.create', { who: bob.did, comment: 'kept here' })
-  await alice.call('reports.create', { who: bob.did, comment: 'spam', forward: true })
-  await settled(alice)
+  await alice.call('reports.create', { who: bob.did, comment: 'spam' })
   await alice.call('reports.resolve', { id })
-  for (const node of [alice, bob])
-    expect((await node.call('reports.list', {})).items).toMatchObject([
-      { comment: 'spam', from: { id: alice.did }, about: { id: bob.did } },
-    ])
+  expect((await alice.call('reports.list', {})).items).toMatchObject([
+    { comment: 'spam', from: { id: alice.did }, about: { id: bob.did } },
+  ])
 })
 
 it('refuses to follow anyone before the account has a profile, and to create a profile with a missing or taken handle', async () => {

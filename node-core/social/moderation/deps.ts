@@ -8,7 +8,7 @@ import type { People } from '../people/index.ts'
 import type { Sharing } from '../sharing/index.ts'
 
 export interface ModerationDeps {
-  context: ContextWith<'accounts' | 'clock' | 'host' | 'records' | 'storage'>
+  context: ContextWith<'accounts' | 'clock' | 'host' | 'onCommit' | 'records' | 'scheduler' | 'sharedRows' | 'storage'>
   delivery: Pick<Delivery, 'on' | 'profileUrl' | 'send'>
   notifications: Notifications
   people: Pick<People, 'person' | 'requireProfile'>

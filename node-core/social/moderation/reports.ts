@@ -1,12 +1,14 @@
-/** Reports of abuse. They are stored for the node's operator, who holds its first account. */
+/** Reports of abuse for the node's operator, who holds its first account. The reported person never gets one. */
 
 import { hash } from 'node:crypto'
 import { createCache } from '../../base/cache/index.ts'
 import type { Feature } from '../../base/feature.ts'
+import { createHomeTask } from '../../base/home-task.ts'
 import type { reports as methods, Report } from '../../contract/api/social/reports.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { requireOpenPosts } from '../../contract/scope.ts'
+import { isFediverse } from '../../contract/social/actor-kind.ts'
 import { createLocks } from '../../util/lock.ts'
 import { hostOf, reportMessage } from '../people/index.ts'
 import type { ModerationDeps } from './deps.ts'
@@ -19,7 +21,7 @@ const MAX_PER_SOURCE = 50
 const sourceOf = (from: string): string => hostOf(from) ?? from
 
 export function createReports(deps: ModerationDeps): Feature<typeof methods> {
-  const { records, clock } = deps.context
+  const { records, clock, host } = deps.context
   const { delivery, notifications, people } = deps
   const takedowns = createTakedowns(deps)
   const reports = createCache<Report>(deps.context, {
@@ -32,7 +34,7 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
   })
   const exclusive = createLocks()
 
-  const store = deps.context.host.task('people.report', ({ did: operator }, report: Report) =>
+  const store = host.task('people.report', ({ did: operator }, report: Report) =>
     exclusive(operator, async (): Promise<Report> => {
       const from = report.from.id
       // Refusing, rather than evicting, keeps a flood from erasing real reports.
@@ -54,7 +56,7 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
     const id = hash('sha256', JSON.stringify([from, about, posts, comment])).slice(0, 20)
     const parties = { from: await people.person(account, from), about: await people.person(account, about) }
     const report = { id, ...parties, posts, comment, forwarded, time: clock.now() }
-    await store(deps.context.host.first, { ...report, reported: await evidenceOf(deps, account, complaint) })
+    if (about !== host.first) await store(host.first, { ...report, reported: await evidenceOf(deps, account, complaint) })
     return report
   }
 
@@ -76,10 +78,31 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
     async ({ account, from, body }) => void (await file(account, { ...body, from, about: account, forwarded: true })),
   )
 
+  /** Releases up to 0.10.0 stored reports about the operator. */
+  let isCleared = false
+  const clearing = createHomeTask(deps.context, {
+    name: 'deleting reports about the operator',
+    isHome: async (account) => !isCleared && account === host.first,
+    async run(operator) {
+      for (const { id, about } of (await reports.list(operator, { limit: MAX_REPORTS })).items)
+        if (about.id === operator) await close(operator, id)
+      isCleared = true
+      return Infinity
+    },
+  })
+  async function close(operator: Did, id: string): Promise<void> {
+    await notifications.retractAll(operator, id)
+    await reports.delete(operator, id)
+  }
+
   const handlers: Feature<typeof methods>['handlers'] = {
-    async 'reports.create'({ who, forward, ...body }, { account, scope }) {
+    async 'reports.create'({ who, forward: mayForward, ...body }, { account, scope }) {
       await people.requireProfile(account)
       const about = await deps.findOther(account, who)
+      if (about === host.first)
+        throw new VivimError('forbidden', 'That person runs this node, so nobody here can take the report. You can block them.')
+      // A VIVIM account usually runs its own node, and a node of release 0.10.0 would show it the report.
+      const forward = mayForward && isFediverse(about)
       if (body.include) await requireOpenPosts(scope, ...body.posts.map(postIdIn))
       const report = await file(account, { ...body, from: account, about, forwarded: forward })
       if (forward) await records(account).update((batch) => delivery.send(batch, account, reportMessage, body, [about]))
@@ -87,10 +110,11 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
     },
     async 'reports.list'(page, { account }) {
       const { items, next } = await reports.list(account, page)
-      return { items: await Array.fromAsync(items, withTakedowns), next }
+      const aboutOthers = items.filter(({ about }) => about.id !== account)
+      return { items: await Array.fromAsync(aboutOthers, withTakedowns), next }
     },
     async 'reports.take-down'({ post, author, reason }, { account }) {
-      if (account !== deps.context.host.first) throw new VivimError('forbidden', 'Only the operator can take a post down.')
+      if (account !== host.first) throw new VivimError('forbidden', 'Only the operator can take a post down.')
       const id = postIdIn(post)
       if (!id) throw notOnWeb()
       await takedowns.takeDown(id, author, reason)
@@ -99,10 +123,9 @@ export function createReports(deps: ModerationDeps): Feature<typeof methods> {
     },
     async 'reports.resolve'({ id }, { account }) {
       if (!(await reports.get(account, id))) throw new VivimError('not-found', 'There is no such report.')
-      await reports.delete(account, id)
-      await notifications.retractAll(account, id)
+      await close(account, id)
       return {}
     },
   }
-  return { handlers }
+  return { handlers, tasks: [clearing] }
 }

@@ -57,7 +57,7 @@ export const blockMessage = defineMessage('people.block', 'person', z.object({ a
 export const profileMessage = defineMessage('people.profile', 'public', remoteProfile.extend({ proof: proof.optional() }), {
   stream: () => 'profile',
 })
-/** Reports an account or its posts. Addressed to the reported account, and shown to its node's operator. @since 0.1.0 */
+/** Reports an account to its node's operator, unless that is the same person. Sent only to Fediverse servers. @since 0.1.0 */
 export const reportMessage = defineMessage(
   'people.report',
   'person',

@@ -1,5 +1,6 @@
 import type { FeedItem, Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { reports } from '../../../node-core/contract/api/social/reports.ts'
+import { isFediverse } from '../../../node-core/contract/social/actor-kind.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { Checkbox, TextArea } from '../forms/fields.tsx'
@@ -38,7 +39,7 @@ export default function ReportDialog({ who, post, reply, close }: Props) {
       <p>{text(isHosted ? 'posts.report.hosted' : 'posts.report.own')}</p>
       <TextArea label={text('social.report.reason')} name="comment" data-autofocus />
       {isPrivate && !post.limited && <Checkbox label={text('posts.report.include')} name="include" />}
-      <Checkbox label={text('social.report.forward')} name="forward" />
+      {isFediverse(who) && <Checkbox label={text('social.report.forward')} name="forward" />}
     </FormDialog>
   )
 }

@@ -226,12 +226,19 @@ const report = command({
   most: 21,
   options: {
     comment: { type: 'string', value: 'TEXT', takes: textUpTo(2000), summary: 'the reason' },
-    forward: { type: 'boolean', summary: 'also tells the person’s server, which learns who you are' },
+    forward: { type: 'boolean', summary: 'also tells a Fediverse account’s server, which learns who you are' },
     include: { type: 'boolean', summary: 'shows the text of private posts to the operators' },
   },
-  examples: [['report spam@example.org --comment Advertising --forward', 'reports to both operators']],
+  examples: [['report spam@example.org --comment Advertising --forward', 'tells your operator and their server']],
   run: ({ values, words: [who = '', ...posts], context }) =>
-    printResult(context, (node, signal) => node.call('reports.create', { who, posts, ...values }, signal), reportLines),
+    printResult(
+      context,
+      (node, signal) => node.call('reports.create', { who, posts, ...values }, signal),
+      (filed) => [
+        ...reportLines(filed),
+        ...(values.forward && !filed.forwarded ? ['Not forwarded: a VIVIM account could read the report itself.'] : []),
+      ],
+    ),
 })
 
 const reports = command({

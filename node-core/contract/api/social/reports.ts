@@ -43,13 +43,16 @@ export const reports = defineMethods({
     callers: 'session',
     capability: 'share',
     http: 'POST /api/v1/reports',
-    summary: 'Reports a person to the operator of this node and, if you choose, to the person’s server.',
+    summary: 'Reports a person to the operator of this node and, if you choose, to their Fediverse server.',
     reads: 'library',
     input: z.strictObject({
       who,
       posts: reportFields.posts.default([]),
       comment: reportFields.comment.default(''),
-      forward: z.boolean().default(false).describe('Also send the report to the person’s server, which learns who sent it.'),
+      forward: z
+        .boolean()
+        .default(false)
+        .describe('For a Fediverse account: also sends the report to its server, with your name.'),
       include: z.boolean().optional().describe('Shows the text of private posts to each operator who gets the report.'),
     }),
     output: report,
