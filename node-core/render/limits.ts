@@ -45,6 +45,13 @@ const placeholder = /vivim-held-([\da-f]{32})-(\d+)-(\d+)-/g
 export const linesOf = (text: string): number => 1 + breaksIn(text) + Number([...text.matchAll(placeholder)].at(-1)?.[3] ?? 0)
 export const isPlaceholder = (text: string): boolean => text.search(placeholder) === 0
 
+/** Changes the text between placeholders, which must stay whole. */
+export const mapAroundPlaceholders = (text: string, change: (part: string) => string): string =>
+  text
+    .split(/(vivim-held-[\da-f]{32}-\d{1,9}-\d{1,9}-)/)
+    .map((part, at) => (at % 2 === 1 ? part : change(part)))
+    .join('')
+
 /** Marks this job's placeholders. No text can imitate one, because it would have to hold its own hash. */
 function digestOf(job: RenderJob): string {
   const digest = createHash('sha256')

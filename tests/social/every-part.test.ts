@@ -41,6 +41,7 @@ const rows = [
     part: said('| Crop | Row |\n|-|-|\n| Kale | 2 |'),
     unit: { kind: 'table' },
     drawn: /<td[^>]*>Kale</,
+    onHost: /<td>&#160;Kale&#160;</,
     source: '| Kale',
     exported: '| Kale | 2 |',
   },

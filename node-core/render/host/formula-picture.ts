@@ -8,10 +8,11 @@ import { mathjax } from '@mathjax/src/js/mathjax.js'
 import { SVG } from '@mathjax/src/js/output/svg.js'
 import { attempt } from '../../contract/attempt.ts'
 import type { SvgImage } from '../../view/made/svg.ts'
+import { PHONE_WIDTH } from './fitting.ts'
 
 /** In pixels. A longer formula is broken into lines, so that it stays legible on a phone. */
-const LINE_WIDTH = 380
-const FONT_SIZE = 18
+const LINE_WIDTH = PHONE_WIDTH
+const FONT_SIZE = 17
 /** MathJax draws in thousandths of the font size. `axis` is the height of a fraction's bar above the baseline. */
 const units = { perPixel: 1000 / FONT_SIZE, margin: 180, axis: 250 } as const
 /** MathJax leaves the lines of tables and boxes to the page's stylesheet. */

@@ -5,6 +5,7 @@ import showdown from 'showdown'
 import { expect, it } from 'vitest'
 import { unitKinds } from '../../contract/api/library/conversations.ts'
 import type { PostContent, PostUnit } from '../../contract/social/post.ts'
+import { PHONE_WIDTH } from './fitting.ts'
 import { hostPage } from './host-page.ts'
 
 const converter = new showdown.Converter({ strikethrough: true, tables: true, tablesHeaderId: true, simplifiedAutoLink: true })
@@ -37,7 +38,7 @@ it.each([
   ['a numbered formula', '\\frac{a}{b} = c \\tag{1}'],
 ])('fits %s into a phone’s width', (_, source) => {
   const [image = ''] = pageOf([unit('math', `$$${source}$$`)]).images
-  expect(Number(/ width="(\d+)"/.exec(image)?.[1])).toBeLessThan(400)
+  expect(Number(/ width=["'](\d+)/.exec(image)?.[1])).toBeLessThanOrEqual(PHONE_WIDTH)
 })
 
 it('writes a simple inline formula as text', () => {
@@ -106,19 +107,31 @@ it('lists the titles of an answer’s sources once', () => {
 
 it('sets a prompt apart from its answer', () => {
   expect(pageOf([unit('prose', 'Why?', { role: 'user' }), unit('prose', 'Because.')]).shown).toMatch(
-    /class="alert [^>]*><p[^>]*><b>Prompt<\/b><\/p><p>Why\?<\/p><\/div>.*<b>Answer<\/b>.*Because/,
+    /<hr><blockquote><p><mark><b>Prompt<\/b><\/mark><\/p><p>Why\?<\/p><\/blockquote><hr>.*<b>Answer<\/b>.*Because/,
   )
 })
 
-it('keeps list numbers, text direction and table layout without attributes that the host drops', () => {
-  const { shown } = pageOf([
-    unit('list', '3. Third'),
-    unit('prose', 'مرحبا!'),
-    unit('table', '|a|b|\n|-|-:|\n|A whole sentence|2|'),
-  ])
-  expect(shown).toMatch(
-    /<li value="3">.*<bdi class="d-block">مرحبا!.*table-responsive.*A whole sentence<img.*text-nowrap text-end/,
-  )
+it('keeps list numbers and text direction without attributes that the host drops', () => {
+  expect(pageOf([unit('list', '3. Third'), unit('prose', 'مرحبا!')]).shown).toMatch(/<li value="3">.*<bdi>مرحبا!/)
+})
+
+const tableOf = (...rows: string[][]) =>
+  unit('table', [rows[0], rows[0]?.map(() => '-'), ...rows.slice(1)].map((row) => `|${row?.join('|')}|`).join('\n'))
+const sentence = 'Rye needs a long and cool rest'
+it.each([
+  ['a narrow table as it is', tableOf(['Grain', 'Note'], ['Rye', sentence]), /(?<!<pre>)<table>.*Grain.*cool rest/],
+  ['a wide table of short cells in a box that scrolls', tableOf([...'abcdef'], Array(6).fill('1,250')), /<pre><table>.*1,250/],
+  [
+    'a wide table of sentences as lists',
+    tableOf(['Grain', 'Rest', 'Taste', 'Use'], ['Rye', sentence, sentence, sentence]),
+    /<b><i>Grain:<\/i> Rye<\/b><ul><li><i>Rest:<\/i> Rye needs/,
+  ],
+])('writes %s', (_, table, written) => expect(pageOf([table]).html).toMatch(written))
+
+it('lets a long word break without changing its text', () => {
+  const word = 'a&b/é\u0301'.repeat(12)
+  const { html, open } = pageOf([unit('prose', word)])
+  expect([html.split('<wbr>').length, open.includes(word)]).toEqual([6, true])
 })
 
 it('says how to reply before a long conversation too', () => {
@@ -154,7 +167,7 @@ const pieces = [
 ]
 it('lets no text add markup to the page, or make it load anything', async () => {
   const allowed =
-    /^(?:a|b|bdi|blockquote|br|code|details|div|em|h[3-6]|hr|i|img|li|p|pre|small|span|strong|sub|summary|sup|ul|dl|dt|dd|table|tbody|tr|td)$/
+    /^(?:a|b|bdi|blockquote|br|code|details|div|em|h[3-6]|hr|i|img|li|p|pre|small|span|strong|sub|summary|sup|ul|dl|dt|dd|table|tbody|tr|td|center|mark|wbr)$/
   await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 8 }), (chosen) => {
       const text = chosen.join('')
@@ -169,7 +182,7 @@ it('lets no text add markup to the page, or make it load anything', async () => 
       const { html, shown, all } = pageOf(units, { title: text, comment: text }, text)
       expect(shown.trim()).toBe(html.replaceAll('\u00a0', '&nbsp;'))
       for (const { name, attribs } of all) {
-        const { src = 'data:image/', href = 'https://', alt: _alt, class: _class, rel: _rel, ...others } = attribs
+        const { src = 'data:image/', href = 'https://', alt: _alt, rel: _rel, ...others } = attribs
         expect([name, src, href, others]).toEqual([
           expect.stringMatching(allowed),
           expect.stringMatching(/^data:image\//),
@@ -185,9 +198,9 @@ it('lets no text add markup to the page, or make it load anything', async () => 
 it('lets a wide flowchart scroll sideways instead of shrinking it to a phone’s width', () => {
   const scrolls = (steps: number) => {
     const source = `flowchart LR\n${Array.from({ length: steps }, (_, n) => `s${n}[Step number ${n}]`).join(' --> ')}`
-    const { all, images } = pageOf([unit('artifact', source, { language: 'mermaid' })])
+    const { html, images } = pageOf([unit('artifact', source, { language: 'mermaid' })])
     expect(images).not.toEqual([])
-    return all.some(({ attribs }) => attribs['class'] === 'table-responsive')
+    return html.includes('<pre><img')
   }
   expect([scrolls(1), scrolls(7)]).toEqual([false, true])
 })

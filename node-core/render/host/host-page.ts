@@ -46,7 +46,7 @@ function Formula({ source, display = false }: FormulaProps): ReactNode {
   if (text) return text
   const picture = math && formulaPicture(math, display)
   if (picture && reserve(tally, picture)) {
-    const image = h('img', { src: picture.url, width: picture.width, alt: source })
+    const image = h('img', { src: picture.url, alt: source })
     return display ? h('span', { className: 'v-display' }, image) : image
   }
   tally.notDrawn.add(source)
@@ -65,7 +65,7 @@ const hostKit = {
   Code: ({ code, name }) => h(Fragment, null, name && h('small', null, name), h('pre', null, code)),
   TableBox({ children }) {
     use(TallyContext).hasTables = true
-    return h('div', { className: 'v-table' }, h('table', null, children))
+    return h('table', null, children)
   },
   Page(props) {
     use(TallyContext).pages.add(props.source)

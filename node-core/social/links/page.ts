@@ -4,6 +4,7 @@ import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import { highlightIn } from '../../contract/social/highlight.ts'
 import type { Upload } from '../../contract/social/links/upload.ts'
 import { isSaid } from '../../contract/social/turns.ts'
+import { fittedPhoto } from '../../render/host/fitting.ts'
 import { type HostOptions, isImage, type RenderedPage } from '../../render/job.ts'
 import { type PageLanguage, pageMessages } from '../../render/language.ts'
 import { drawPage } from '../../render/render-page.ts'
@@ -18,7 +19,7 @@ export function formattedPage(
 ): Promise<RenderedPage> {
   const urls = content.attachments.map(({ mime }, index) => {
     const bytes = files[index]
-    return bytes && isImage(mime) ? `data:${mime};base64,${Buffer.from(bytes).toString('base64')}` : null
+    return bytes && isImage(mime) ? fittedPhoto(`data:${mime};base64,${Buffer.from(bytes).toString('base64')}`, bytes) : null
   })
   const name = author?.name || author?.handle
   const byline = { published, author: name ? { name } : undefined }
