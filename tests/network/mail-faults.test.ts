@@ -227,6 +227,7 @@ it('deletes junk, oversized and undecryptable mail, and takes a contact’s mail
   await bo.start()
   await soon(() => relay.stored(address)).toBe(0)
   expect(bo.received).toEqual(['first', 'second'])
+  expect((await bo.call('mail.status', {})).skipped?.count).toBe(3 + flood.length)
   expect(await leftAtArrival).toBeGreaterThanOrEqual(600)
   expect(bo.errors).toEqual([])
 })

@@ -58,6 +58,14 @@ it('finds a person by the address of their page', async () => {
   expect(await node.call('people.lookup', { who: url })).toMatchObject({ id: uri })
 })
 
+it('counts the posts that it cannot read', async () => {
+  const { address, uri, status } = person('dee')
+  const json = [status(1, 'Read'), status(2, 'A boost', { reblog: {} }), status(3, 'Undated', { created_at: 'today' })]
+  serve('/api/v1/accounts/77/statuses', { json })
+  await node.call('people.lookup', { who: address })
+  expect(await node.call('feed.fetch-recent', { person: uri })).toEqual({ answered: true, skipped: 1 })
+})
+
 it('shows only the person’s own public posts', async () => {
   const { address, uri, status } = person('di')
   const json = [

@@ -56,6 +56,10 @@ const mailStatus = z
       .describe(
         'The contacts’ addresses that refused or returned mail in the last week, with the RFC 3463 status. The outbox sends again.',
       ),
+    skipped: z
+      .object({ count: z.int(), time })
+      .optional()
+      .describe('The mails that could not be read, with the time of the last. Absent after a week without any.'),
   })
   .meta({ id: 'MailStatus' })
 export type MailStatus = z.output<typeof mailStatus>

@@ -75,6 +75,8 @@ interface CollectorDeps {
   /** For a mail with a mark. True if it is this device's own, which its next one replaces. */
   examineMark?(mark: Uint8Array): Promise<boolean>
   contactAddresses(): Promise<ReadonlySet<string>>
+  /** Called for each mail or item that is deleted because it cannot be read. */
+  onSkipped(): void
   onBounce(failures: ReturnType<typeof bouncedIn>): Promise<void>
 }
 
@@ -128,7 +130,9 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
         // The relay's date also confirms the clock of a computer that gets no mail itself.
         if (arrived < Infinity) clock.check?.saw(arrived, false)
         if (choice === 'leave') continue
-        if (choice === 'delete' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers)) junk.push(uid)
+        const isExcess = choice === 'take' && contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers
+        if (isExcess || summary.kind === 'junk') deps.onSkipped()
+        if (choice === 'delete' || isExcess) junk.push(uid)
         else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, now), attempts: 0, due: 0 })
       }
     }
@@ -144,6 +148,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
         if (!isVivimError(error)) failed('handling mail')(error)
         if (!isVivimError(error) || error.status >= 499 || error.code === 'too-many-requests') outcome = 'failed'
         else if (error.retryable && outcome === 'done') outcome = 'refused'
+        else if (isVivimError(error, 'bad-request', 'envelope-invalid')) deps.onSkipped()
       }
     }
     return outcome
@@ -155,9 +160,13 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     if (!mail) return 'done'
     if (summary.kind !== 'mail') return await deps.onBounce(bouncedIn(mail)).then(() => 'done')
     const cipherText = cipherTextIn(mail)
-    if (!cipherText || digestOf(cipherText) !== summary.digest) return 'done'
+    if (!cipherText || digestOf(cipherText) !== summary.digest) {
+      deps.onSkipped()
+      return 'done'
+    }
     const packed = await deps.decrypt(cipherText)
-    const items = packed ? await unpackItems(packed) : []
+    if (!packed) deps.onSkipped()
+    const items = packed ? await unpackItems(packed, deps.onSkipped) : []
     // Only the account's own computers can tag a mail that this collector takes.
     if (items[0]?.kind === 'mark' && summary.tag && deps.examineMark)
       return (await deps.examineMark(items[0].bytes)) ? 'latest' : 'kept'

@@ -30,18 +30,20 @@ export function packItems(items: readonly Item[]): Promise<Uint8Array> {
   return promisify(deflateRaw)(encode(items.map(({ kind, bytes }) => [kind, bytes])), { level })
 }
 
-/** Empty if `packed` is malformed. Kinds of a later version are skipped. */
-export async function unpackItems(packed: Uint8Array): Promise<Item[]> {
+/** Empty if `packed` is malformed. Kinds of a later version are skipped. `onSkipped` is called for each such item, or once for the whole. */
+export async function unpackItems(packed: Uint8Array, onSkipped?: () => void): Promise<Item[]> {
   try {
     const content = await promisify(inflateRaw)(packed, { maxOutputLength: MAX_CONTENT_BYTES })
     // The decoder would build a million empty values from as many bytes, so the count is checked first.
     const count = content[0] === 0x98 ? (content[1] ?? 0) : (content[0] ?? 0) - 0x80
-    if ((content[0] ?? 0) > 0x98 || count > MAX_ITEMS) return []
+    if ((content[0] ?? 0) > 0x98 || count > MAX_ITEMS) throw new RangeError('The mail has too many items.')
     return contentSchema.parse(decode(content)).flatMap(([name, bytes]) => {
       const kind = kindSchema.safeParse(name).data
+      if (!kind) onSkipped?.()
       return kind ? [{ kind, bytes }] : []
     })
   } catch {
+    onSkipped?.()
     return []
   }
 }

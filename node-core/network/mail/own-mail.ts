@@ -31,6 +31,7 @@ export interface OwnMailDeps {
   receive(item: Item, arrived: number): Promise<unknown>
   /** Called when mail for the home node stays in a mailbox. */
   onUncollected(): void
+  onSkipped(): void
 }
 interface OwnMail {
   wake(): void
@@ -49,7 +50,7 @@ interface OwnMail {
 
 export function createOwnMail(
   context: ContextWith<'clock' | 'failed'>,
-  { account, network, delivery, deviceKeys, receive, onUncollected }: OwnMailDeps,
+  { account, network, delivery, deviceKeys, receive, onUncollected, onSkipped }: OwnMailDeps,
   links: () => readonly Link[],
   tasks: Scheduler,
 ): OwnMail {
@@ -80,6 +81,7 @@ export function createOwnMail(
     decrypt: async (cipherText) => network.decrypt(cipherText, [await deviceKeys()]),
     receive: async (item, arrived) => item.kind === 'computer' && (await receive(item, arrived)),
     contactAddresses: async () => new Set(links().map(({ mailbox }) => mailbox.address)),
+    onSkipped,
     onBounce: async () => {},
   })
 

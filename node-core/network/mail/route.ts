@@ -35,7 +35,7 @@ const AWAY_MS = 10 * MINUTE
 const BOUNCES = { count: 20, age: 7 * DAY }
 
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
-export interface RouteDeps extends OwnMailDeps {
+export interface RouteDeps extends Omit<OwnMailDeps, 'onSkipped'> {
   network: MailNetwork
   delivery: Pick<
     TransportHost,
@@ -112,7 +112,18 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
     }
     notebook.changed()
   }
-  const ownMail = createOwnMail(context, deps, () => [...links.values()], work.scope('reading mail from your other computers'))
+  const skipped = (): MailStatus['skipped'] =>
+    notes.skipped && notes.skipped.time + BOUNCES.age > clock.now() ? notes.skipped : undefined
+  function onSkipped(): void {
+    notes.skipped = { count: (skipped()?.count ?? 0) + 1, time: clock.now() }
+    notebook.changed()
+  }
+  const ownMail = createOwnMail(
+    context,
+    { ...deps, onSkipped },
+    () => [...links.values()],
+    work.scope('reading mail from your other computers'),
+  )
   const isHome = (): Promise<boolean> => ownMail.readLatest().then(() => delivery.holdsHomeRole(account))
   /** Whether the collector has left mail in place, because another node was the home node. */
   let hasSkipped = false
@@ -134,6 +145,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
         ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.(arrived)
         : item.kind !== 'computer' && item.kind !== 'mark' && receive(item, arrived),
     contactAddresses: async () => new Set((await delivery.contacts(account)).flatMap(({ mail }) => mail?.addresses ?? [])),
+    onSkipped,
     onBounce: noteBounces,
   })
 
@@ -297,7 +309,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       return [...(await Promise.all(active().map(probe))), ...failed]
     },
     iceServers: async (): Promise<IceServer[]> => (await Promise.all(active().map((link) => link.iceServers()))).flat(),
-    status: (): Pick<MailStatus, 'state' | 'checking' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
+    status: (): Pick<MailStatus, 'state' | 'checking' | 'relays' | 'waiting' | 'today' | 'bounces' | 'skipped'> => ({
       state:
         isReady() && !isProvisioning
           ? 'ready'
@@ -309,6 +321,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       waiting: spool.waiting(),
       today: uploader.today(),
       bounces: notes.bounces.filter(({ time }) => time + BOUNCES.age > clock.now()),
+      skipped: skipped(),
     }),
     sendWaiting(): Unsent {
       quiet.run('flush', () => spool.flush())

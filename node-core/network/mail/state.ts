@@ -76,6 +76,7 @@ export interface Notes {
   /** By host: when it last answered an automatic sign-up. */
   asked?: Record<string, number>
   bounces: MailStatus['bounces']
+  skipped?: MailStatus['skipped']
 }
 export interface Notebook {
   readonly notes: Notes

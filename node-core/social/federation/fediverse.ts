@@ -17,7 +17,7 @@ export interface Fediverse {
   /** Fetches a public post from its origin. */
   post(account: Did, url: string): Promise<StoredPost>
   /** Up to `limit` public posts from the first page of an actor's outbox. */
-  outbox(account: Did, actor: string, limit: number): Promise<StoredPost[]>
+  outbox(account: Did, actor: string, limit: number): Promise<{ posts: StoredPost[]; skipped: number }>
   /** The ids of the posts there, for a VIVIM account. */
   outboxIds(account: Did, origin: string, author: Did, limit: number): Promise<string[]>
 }
@@ -36,7 +36,7 @@ export function createFediverse(context: ContextWith<'clock' | 'storage'>, deliv
     post: async (account, url) => (await (await browse(account)).post(account, url)).post,
     outbox: async (account, actor, limit) => (await browse(account)).outbox(account, actor, limit),
     async outboxIds(account, origin, author, limit) {
-      const posts = await (await browse(account)).outbox(account, actorUrl(origin, author), limit)
+      const { posts } = await (await browse(account)).outbox(account, actorUrl(origin, author), limit)
       return posts.flatMap(({ key }) => parseUrl(key)?.key ?? [])
     },
     identify: async (account, url) => (await browse(account)).identify(account, url),

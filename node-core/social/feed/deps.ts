@@ -39,7 +39,7 @@ export interface FeedServices {
   timeline: Timeline
   fediverse: {
     post(account: Did, url: string): Promise<StoredPost>
-    outbox(account: Did, actor: string, limit: number): Promise<StoredPost[]>
+    outbox(account: Did, actor: string, limit: number): Promise<{ posts: StoredPost[]; skipped: number }>
     outboxIds(account: Did, origin: string, author: Did, limit: number): Promise<string[]>
   }
 }

@@ -296,7 +296,10 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         items: await readersOf(deps, account, (await posts.require(account, id, 'view')).post),
         next: null,
       })),
-      'feed.fetch-recent': async ({ person }, { account }) => ({ answered: await fetchRecent(account, person) }),
+      async 'feed.fetch-recent'({ person }, { account }) {
+        const skipped = await fetchRecent(account, person)
+        return { answered: skipped !== undefined, ...(skipped ? { skipped } : {}) }
+      },
       'feed.delete-reply': ifOpen(async ({ id }, { account }) => {
         await replies.remove(account, id)
         return {}

@@ -15,8 +15,13 @@ const FETCHES_PER_PERSON_AND_HOUR = 30
 const MAX_RECHECKED = 5
 const TIMEOUT_MS = 8000
 
-/** Returns a function that fetches, and tells whether the person's server answered. */
-export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, person: string) => Promise<boolean> {
+interface Page {
+  posts: StoredPost[]
+  skipped: number
+}
+
+/** Returns a function that fetches. It gives the number of unreadable posts, or undefined if the person's server did not answer. */
+export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, person: string) => Promise<number | undefined> {
   const { delivery, fediverse, people, sharing, timeline } = deps
   const mayFetch = createRateLimiter(deps.context.clock, FETCHES_PER_PERSON_AND_HOUR)
 
@@ -28,7 +33,7 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
   })
 
   /** A fetch makes the account a reader, to whom the author sends edits and the revocation. So each post is fetched once. */
-  async function fromNode(account: Did, author: Did): Promise<StoredPost[]> {
+  async function fromNode(account: Did, author: Did): Promise<Page> {
     const ids = await delivery
       .request(account, author, recentRequest, {}, AbortSignal.timeout(TIMEOUT_MS))
       .catch(async (error: unknown) => {
@@ -40,15 +45,15 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
     const stored = await timeline.getMany(account, ids)
     const missing = ids.filter((_, n) => !stored[n])
     const fetched = await Promise.all(missing.map((id) => sharing.fetchPost(account, author, id).catch(unreachable)))
-    return fetched.filter((post) => post !== undefined)
+    return { posts: fetched.filter((post) => post !== undefined), skipped: 0 }
   }
 
-  async function fromOutbox(account: Did, author: string): Promise<StoredPost[]> {
+  async function fromOutbox(account: Did, author: string): Promise<Page> {
     const page = await fediverse.outbox(account, author, MAX_RECENT_POSTS)
     await removeDeleted(
       account,
       author,
-      page.map(({ id }) => id),
+      page.posts.map(({ id }) => id),
     )
     return page
   }
@@ -68,7 +73,7 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
   }
 
   async function store(account: Did, post: StoredPost): Promise<void> {
-    if (post.audience !== 'public' || !storedPost.safeParse(post).success) return
+    if (post.audience !== 'public') return
     // An outbox must not claim the post of another account on its host.
     if (!isDid(post.author) && ((await timeline.byUrl(account, post.key)) ?? post).author !== post.author) return
     const before = await deps.withPost(account, post.id, async () => {
@@ -83,12 +88,13 @@ export function createRecent(deps: FeedDeps, posts: Posts): (account: Did, perso
   return async (account, person) => {
     await people.requireProfile(account)
     if (person === account || !takesPublic(person) || (await people.isBlocked(account, person)) || !mayFetch(account, person))
-      return false
+      return undefined
     const found = await (isDid(person) ? fromNode(account, person) : fromOutbox(account, person)).catch(unreachable)
-    if (!found) return false
-    for (const post of found) await store(account, post)
+    if (!found) return undefined
+    const valid = found.posts.filter((post) => storedPost.safeParse(post).success)
+    for (const post of valid) await store(account, post)
     // One of those writes may have trimmed the cache, which evicts old posts first. Stored again, they last until the next trim.
-    for (const post of found) await store(account, post)
-    return true
+    for (const post of valid) await store(account, post)
+    return found.skipped + found.posts.length - valid.length
   }
 }

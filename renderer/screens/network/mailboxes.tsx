@@ -40,6 +40,7 @@ export function Mailboxes() {
       {status.bounces.map(({ address, person }) => (
         <Bounce key={address} id={person} host={address.replace(/.*@/, '')} />
       ))}
+      {status.skipped && <p>{text('mail.skipped', { count: status.skipped.count })}</p>}
       <Choices status={status} />
     </PageSection>
   )

@@ -115,7 +115,12 @@ function ProfilePosts({ person: { id, name, self, vivim, following, blocked } }:
   const hint = self ? 'social.shares.none' : following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts'
   if (blocked) return <Empty title={text('places.people.blocked', { name })}>{text('places.people.blocked.text')}</Empty>
   const title = text(enabled && !data?.answered ? 'posts.recent.failed' : 'social.feed.empty')
-  return <Posts filter={{ person: id }} empty={isLoading ? <Loading /> : <Empty title={title}>{text(hint, { name })}</Empty>} />
+  return (
+    <>
+      {data?.skipped && <p className={css.soft}>{text('posts.recent.skipped', { count: data.skipped })}</p>}
+      <Posts filter={{ person: id }} empty={isLoading ? <Loading /> : <Empty title={title}>{text(hint, { name })}</Empty>} />
+    </>
+  )
 }
 
 /** Whom other people follow is not published, so their counts are of what the user has in common with them. */

@@ -1,6 +1,6 @@
 /** `vivim doctor network`: tests each route to other people. */
 import { command } from '../../cli/arguments.ts'
-import { oneLine } from '../../cli/format.ts'
+import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 
 export const doctorNetworkCommand = command({
   name: 'doctor network',
@@ -15,10 +15,15 @@ export const doctorNetworkCommand = command({
     }
     const result = await node.call('network.check', {}, signal)
     const marks = { ok: 'ok', off: '--', failed: terminal.bold('!!') }
-    if (terminal.json) terminal.printJson(result)
+    const { skipped } = await node.call('mail.status', {}, signal)
+    if (terminal.json) terminal.printJson({ ...result, skippedMail: skipped })
     else {
       for (const { status, text, remedy } of result.checks)
         terminal.print(`${marks[status]}  ${oneLine(text)}${remedy ? ` → ${remedy}` : ''}`)
+      if (skipped)
+        terminal.print(
+          `${marks.off}  ${pluralize(skipped.count, 'mail')} could not be read, the last at ${formatDateTime(skipped.time)}. That can be spam, or mail from a newer VIVIM.`,
+        )
       if (result.localNetworkDenied)
         terminal.print(
           `${marks.failed}  macOS seems to keep VIVIM from the local network. → Allow “node” or VIVIM in System Settings → Privacy & Security → Local Network.`,

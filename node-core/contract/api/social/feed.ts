@@ -315,7 +315,10 @@ export const feed = defineMethods({
     summary: 'Fetches a person’s latest public posts from their server, so that `feed.list` with `person` has them.',
     reads: 'nothing',
     input: z.strictObject({ person: actorId }),
-    output: z.object({ answered: z.boolean().describe('False if their server was not asked, is offline or refused.') }),
+    output: z.object({
+      answered: z.boolean().describe('False if their server was not asked, is offline or refused.'),
+      skipped: count.optional().describe('How many of the posts that it listed could not be read.'),
+    }),
     errors: ['profile-needed'],
   },
   'feed.delete-reply': {

@@ -104,9 +104,11 @@ export async function readThroughApi(http: Pick<HttpClient, 'request'>, url: str
   const query = `exclude_replies=true&exclude_reblogs=true&limit=${PAGE_SIZE}`
   const items = await read(
     `accounts/${person.id}/statuses?${query}`,
-    z.array(z.looseObject({ in_reply_to_id: z.unknown().optional() })),
+    z.array(z.looseObject({ in_reply_to_id: z.unknown().optional(), reblog: z.unknown().optional() })),
   )
   // The server's filter keeps the author's replies to themselves.
-  const posts = items.slice(0, PAGE_SIZE).flatMap((item) => (item.in_reply_to_id ? [] : (status.safeParse(item).data ?? [])))
-  return { id: `${person.uri}/outbox`, type: 'OrderedCollection', orderedItems: posts.map(noteOf) }
+  const posts = items.slice(0, PAGE_SIZE).filter((item) => !item.in_reply_to_id && !item.reblog)
+  // An unreadable post stays as an empty note, which the outbox's reader counts.
+  const notes = posts.map((item) => status.transform(noteOf).catch({ type: 'Note' }).parse(item))
+  return { id: `${person.uri}/outbox`, type: 'OrderedCollection', orderedItems: notes }
 }

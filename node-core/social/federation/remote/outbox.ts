@@ -1,5 +1,5 @@
 /** Reads the first page of an actor's outbox. Nothing is fetched from, or believed about, another origin than the actor's. */
-import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
+import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredPost } from '../../../contract/social/post.ts'
 import type { Clock } from '../../../ports/clock.ts'
@@ -8,8 +8,11 @@ import { type Document, hasType, idOf, isDocument, listOf, sameOrigin } from '..
 import type { Actors } from './actors.ts'
 import type { Client } from './client.ts'
 
-/** The actor's own public posts, without replies and boosts. At most `limit` items that are only named are fetched. */
-export type ReadOutbox = (account: Did, actor: string, limit: number) => Promise<StoredPost[]>
+/**
+ * The actor's own public posts, without replies and boosts. At most `limit` items that are only named are fetched. `skipped` counts
+ * the items that could not be read, as far as `limit` left room for them.
+ */
+export type ReadOutbox = (account: Did, actor: string, limit: number) => Promise<{ posts: StoredPost[]; skipped: number }>
 
 const itemsOf = (collection: Document): readonly unknown[] => listOf(collection['orderedItems'] ?? collection['items'])
 
@@ -26,6 +29,7 @@ export const createOutboxReader =
     }
     async function postOf(item: unknown): Promise<StoredPost | undefined> {
       const activity = await resolve(item)
+      if (hasType(activity, 'Announce')) return undefined
       const { object, post } = readFetched(
         hasType(activity, 'Create') ? await resolve(activity['object']) : activity,
         clock.now(),
@@ -35,6 +39,7 @@ export const createOutboxReader =
 
     const outbox = await resolve((await actors.get(account, actor)).outbox)
     const page = itemsOf(outbox).length === 0 && outbox['first'] ? await resolve(outbox['first']) : outbox
-    const posts = await Promise.all(itemsOf(page).map((item) => postOf(item).catch(ignoreErrors())))
-    return posts.filter((post) => post !== undefined).slice(0, limit)
+    const read = await Promise.allSettled(itemsOf(page).map(postOf))
+    const posts = read.flatMap((one) => (one.status === 'fulfilled' && one.value) || []).slice(0, limit)
+    return { posts, skipped: Math.min(read.filter(({ status }) => status === 'rejected').length, limit - posts.length) }
   }
