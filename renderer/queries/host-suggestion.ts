@@ -5,10 +5,15 @@ import { useClient } from '../app/client-context.tsx'
 
 export type Suggestion = ReturnType<typeof useSuggestion>
 
-/** Finds a link host that answers, other than those in `refused`. Nothing is stored or uploaded until the user agrees to it. */
-export function useSuggestion(enabled: boolean, refused: readonly string[] = []) {
+/**
+ * Finds a link host that answers, other than those in `refused`. Nobody is contacted before `ask`, and nothing is stored or uploaded
+ * until the user agrees to the host.
+ */
+export function useSuggestion(isNeeded: boolean, refused: readonly string[] = []) {
   const { call } = useClient()
   const [passed, setPassed] = useState<string[]>([])
+  const [isAsked, setAsked] = useState(false)
+  const enabled = isNeeded && isAsked
   const except = [...passed, ...refused]
   const { data, error, refetch } = useQuery({
     queryKey: ['snapshot', 'host-suggestion', except],
@@ -21,5 +26,11 @@ export function useSuggestion(enabled: boolean, refused: readonly string[] = [])
     gcTime: 0,
   })
   const host = enabled ? data : undefined
-  return { host, error, next: () => void (host ? setPassed([...passed, host.url]) : refetch()) }
+  return {
+    host,
+    error,
+    isAsked,
+    ask: () => setAsked(true),
+    next: () => void (host ? setPassed([...passed, host.url]) : refetch()),
+  }
 }

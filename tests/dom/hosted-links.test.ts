@@ -44,6 +44,10 @@ it('suggests one host for the first link, and uploads only once the user agrees 
   expect(host.requests).toEqual([])
   await user.click(screen.getByRole('checkbox', { name: 'Someone new' }))
   await user.click(screen.getByRole('checkbox', { name: 'Anyone with the link' }))
+  await screen.findByRole('button', { name: 'Find a link host' })
+  await loaded()
+  expect([host.requests, other.requests]).toEqual([[], []])
+  await press('Find a link host')
   await shows(`goes to ${nameOf(other)}, which a stranger runs and whose page could read the share.`)
   expect([other.count('create'), await ada.call('web-links.get-host', {})]).toEqual([0, { host: null }])
   expect(screen.queryByText('Get a web address')).toBeNull()
@@ -56,6 +60,7 @@ it('suggests one host for the first link, and uploads only once the user agrees 
 it('makes no link while no host answers', async () => {
   await ada.call('web-links.set-host', { url: null })
   await newPost('Anyone with the link')
+  await press('Find a link host')
   await screen.findByLabelText('Or a host’s address')
   expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Copy link' }).disabled).toBe(true)
   await press('Discard draft')
@@ -72,6 +77,7 @@ it('shows that an upload waits, and offers the next host after a refusal', async
   await user.click(copy)
   await shows(`Uploading to ${nameOf(host)}`)
   answer.resolve()
+  await press('Find a link host')
   await shows(`goes to ${nameOf(other)}, which a stranger runs`)
   expect(other.count('create')).toBe(0)
 

@@ -8,6 +8,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname, join } from 'node:path'
+import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
@@ -17,10 +18,12 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { fileFolder } from '../kit/cleanup.ts'
-import { exportOf, image } from '../kit/exports/share-samples.ts'
+import { importTurns } from '../kit/exports/made-chats.ts'
+import { exportOf, image, richAnswer } from '../kit/exports/share-samples.ts'
 import { type Machine, warmMachine } from '../kit/nodes/machine.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
-import { addressOf, linkHost } from '../kit/social/link-host.ts'
+import { addressOf, hostedAddress, hostPageOf, type LinkHost, linkHost } from '../kit/social/link-host.ts'
 
 const realHost = process.env['VIVIM_TEST_PRIVATEBIN']
 const pictures = process.env['VIVIM_TEST_PICTURES']
@@ -30,6 +33,7 @@ let browser: Browser
 let machine: Machine
 let host: string
 let site: string
+let imitation: LinkHost
 
 setUpWith('chromium', async (cleanup) => {
   await promisify(execFile)(process.execPath, [
@@ -44,7 +48,7 @@ setUpWith('chromium', async (cleanup) => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   cleanup.defer(() => void server.close().closeAllConnections())
   site = `http://127.0.0.1:${(server.address() as AddressInfo).port}/vivim`
-  const imitation = cleanup.use(await linkHost())
+  imitation = cleanup.use(await linkHost())
   host = realHost ?? imitation.url
   imitation.settings.directory = [host]
   browser = cleanup.use(await launchChromium())
@@ -96,6 +100,8 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   await first.page.goto(`${first.node.origin}/c/${conversation}`)
   await press(first.page, 'Share')
   await first.dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()
+  await shoot(first.page, '0-find')
+  await press(first.dialog, 'Find a link host')
   await first.dialog.getByText('which a stranger runs').waitFor()
   await shoot(first.page, '1-choose')
   await press(first.dialog, `Use ${new URL(host).host} and copy link`)
@@ -118,17 +124,16 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   await phone.locator('.v-turn strong').selectText()
   await press(phone, 'Reply to this passage')
   await phone.getByLabel('Your reply').fill('Even in <b>summer</b>?')
-  await untilTaken(
-    () => press(phone, 'Send reply'),
-    () => phone.getByText('Your reply is posted.').isVisible(),
-  )
+  await press(phone, 'Send reply')
+  await phone.getByText('Your reply is posted.').waitFor()
   await press(phone, 'Continue')
   await phone.getByRole('button', { name: 'ChatGPT' }).waitFor()
   await shoot(phone, '4-viewer')
   expect(await axeFindings(phone)).toEqual([])
 
-  const address = addressOf(link)
-  if (realHost && address.kind === 'hosted') {
+  const address = hostedAddress(link)
+  if (!realHost) await imitation.commentOnPage(link, 'Lee', 'From the host’s page')
+  else {
     const theirs = await onPhone(hostedLinkOf(address, undefined))
     await theirs.getByRole('cell', { name: '350 g' }).waitFor()
     await theirs.getByText('List<Bowl>').first().waitFor()
@@ -149,15 +154,14 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   const thread = page.getByRole('region', { name: 'Replies through the link' })
   await thread.getByText('Even in <b>summer</b>?').waitFor()
   expect(await thread.locator('blockquote').textContent()).toBe('dough')
-  if (realHost) await thread.getByText('From the host’s page').waitFor()
+  await thread.getByText('From the host’s page').waitFor()
   await thread.getByRole('textbox').fill('In the fridge.')
-  await untilTaken(
-    () => press(thread, 'Answer guests'),
-    () => thread.getByRole('listitem').getByText('In the fridge.').isVisible(),
-  )
+  await press(thread, 'Answer guests')
+  await thread.getByRole('listitem').getByText('In the fridge.').waitFor()
   await shoot(page, '6-author')
   await phone.reload()
   await phone.locator('[data-by=author]', { hasText: 'In the fridge.' }).waitFor()
+  if (realHost) await (await onPhone(hostedLinkOf(address, undefined))).getByText('In the fridge.').waitFor()
 
   await page.evaluate((pasted) => {
     const clipboardData = new DataTransfer()
@@ -173,8 +177,54 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   await press(page.getByRole('alertdialog'), 'Revoke')
   await page.getByText('Revoked', { exact: true }).waitFor()
   await phone.reload()
-  await phone.getByRole('heading', { name: 'This link has expired or was revoked.' }).waitFor()
+  await phone.getByRole('heading', { name: 'This link is not available now.' }).waitFor()
 }, 240_000)
+
+/** What matters of every PrivateBin's page: its margins, a `pre` that scrolls, and no classes. */
+async function imitatedPage(link: string | null): Promise<Page> {
+  const page = await onPhone('about:blank')
+  const style = 'body{margin:0 28px;font:16px sans-serif}pre{overflow:auto}blockquote{margin:0;padding:0 18px}'
+  const paste = (await hostPageOf(link)).replaceAll(/ (?:class|style|width)="[^"]*"/g, '')
+  await page.setContent(
+    `<meta name="viewport" content="width=device-width"><style>${style}</style><div id="plaintext">${paste}</div>`,
+  )
+  return page
+}
+
+it('fits a photo, formulas, diagrams and tables into a phone’s width on the host’s page', async () => {
+  const canvas = await (await browser.newContext({ viewport: { width: 2400, height: 1600 } })).newPage()
+  await canvas.setContent('<body style="background:linear-gradient(skyblue,wheat);height:100vh">')
+  const photo = await canvas.screenshot({ type: 'jpeg' })
+  const row = (cells: string[]): string => `|${cells.join('|')}|\n`
+  const table = (columns: number, cell: string): string =>
+    ['Column', '-', cell, cell].map((text) => row(Array(columns).fill(text))).join('')
+  const sum = Array.from({ length: 24 }, (_, n) => `\\frac{a_{${n}}}{2}`).join(' + ')
+  const chart = (steps: number): string =>
+    `\`\`\`mermaid\nflowchart LR\n${Array.from({ length: steps }, (_, n) => `s${n}[Step number ${n}]`).join(' --> ')}\n\`\`\``
+  const parts = [
+    richAnswer(),
+    `$$${sum}$$`,
+    `Inline: $${sum}$.`,
+    chart(2),
+    chart(7),
+    table(2, 'Rest it overnight'),
+    table(9, '1,250'),
+  ]
+  parts.push(table(4, 'Rye needs a long and cool rest'), `> A quotation\n\n- https://example.org/${'dough'.repeat(30)}`)
+  await using bo = await socialNode({ handle: 'bo' })
+  const items = [await importTurns(bo, 'Wide', [`Why ${'so'.repeat(50)} wide?`, parts.join('\n\n')])]
+  const { blob } = await bo.client().upload('shares.add-picture', {}, Readable.from([photo]))
+  const { id: share } = await bo.call('shares.create', { items, pictures: [{ blob, alt: 'A field' }], policy: { link: true } })
+  const { link } = await bo.call('web-links.upload', { share, host })
+
+  const page = realHost ? await onPhone(hostedLinkOf(hostedAddress(link), undefined)) : await imitatedPage(link)
+  const shown = page.locator('#plaintext img[alt="A field"]')
+  await shown.evaluate((element: HTMLImageElement) => element.decode())
+  await shoot(page, '8-wide')
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
+  expect((await shown.boundingBox())?.width).toBeGreaterThan(300)
+  expect(await page.locator('#plaintext img').count()).toBeGreaterThanOrEqual(6)
+}, 120_000)
 
 it('uploads, lists and revokes a link from the command line', async () => {
   const share = ['share', '--comment', 'Hello', '--link', '--link-host', host, '--yes']

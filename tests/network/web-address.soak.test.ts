@@ -27,6 +27,7 @@ it('a user without a web address gets one from the share dialog, and their link 
   await press(page, 'New post')
   await page.getByLabel('Your post').fill('Packing list')
   await chooseLink(page.getByRole('dialog'))
+  await press(page, 'Find a link host')
   // No link host answers here, so the alternatives are shown.
   await press(page, 'Get a web address')
 

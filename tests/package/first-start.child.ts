@@ -57,6 +57,7 @@ async function share(page: Page, host: string): Promise<void> {
     await shoot('2-paste')
     await press('Add to library')
     await dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()
+    await press('Find a link host')
     await dialog.getByText('which a stranger runs').waitFor()
     await shoot('3-share')
     await press(`Use ${new URL(host).host} and copy link`)

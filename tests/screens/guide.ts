@@ -37,6 +37,7 @@ export const guideScenes: readonly Scene[] = [
     const host = { url: 'https://bin.example.org/', viewer: 'bin.example.org', replies: true, lifetime: null }
     await page.route('**/api/v1/link-host/suggestion', (route) => route.fulfill({ json: host }))
     await page.getByRole('checkbox', { name: 'Anyone with the link' }).check()
+    await page.getByRole('button', { name: 'Find a link host' }).click()
     await page.getByText('which a stranger runs').waitFor()
     await page.getByText('Nothing is marked').waitFor()
   }),

@@ -77,6 +77,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'web-links.preview': 'share',
   'web-links.upload': 'share',
   'web-links.check': 'share',
+  'web-links.deleting': 'read',
   'web-links.replies': 'read',
   'web-links.answer': 'share',
   'web-links.open': 'share',

@@ -403,6 +403,7 @@ it('lists only HTTPS hosts from the directory, and contacts none of them', async
     { url: 'https://bin.example.org/', country: 'CH' },
     { url: 'https://example.net/paste/' },
   ])
+  expect((await ada.call('web-links.find-hosts', {})).skipped).toBe(2)
   breakAt('read', (response) => response.end('{}'))
   await expect(ada.call('web-links.find-hosts', {})).rejects.toMatchObject(failWith('link-directory-failed'))
 })

@@ -36,6 +36,8 @@ export const permissions = z
   .meta({ id: 'Permissions' })
 export type Permissions = z.output<typeof permissions>
 export type Action = keyof Permissions
+/** The actions that make a copy, which would outlast a view limit. */
+export const copyingActions: readonly Action[] = ['reshare', 'quote', 'save']
 export const actions = permissions.keyof().options
 
 /** Resharing and quoting are off unless the post is public. */

@@ -91,7 +91,7 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
     return offerIn(final, page)
   }
 
-  async function listed(): Promise<{ url: string; country?: string }[]> {
+  async function listed(): Promise<{ items: { url: string; country?: string }[]; skipped: number }> {
     const url = `${context.config.linkDirectory}?top=100&https=true&https_redirect=true&csp_header=true&min_uptime=100`
     const response = await send(
       url,
@@ -100,9 +100,11 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
     ).catch(ignoreErrors())
     const list: unknown = response?.status === 200 && attempt(() => JSON.parse(new TextDecoder().decode(response.body)))
     const entry = z.object({ url: z.string(), country_id: z.string().catch('') })
+    let skipped = 0
     const hosts = (Array.isArray(list) ? list : []).flatMap((one) => {
       const { url: given = '', country_id: country = '' } = entry.safeParse(one).data ?? {}
       const host = parseHost(given)
+      if (!host) skipped++
       // A host needs HTTPS, unless it is on the same server as a directory without it.
       if (!host || !(host.startsWith('https:') || isBeside(host, url))) return []
       // privatebin.net is only a demonstration, and PrivateBin's makers ask people not to rely on it.
@@ -110,8 +112,8 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
       // The directory writes AQ for an unknown country.
       return { url: host, ...(/^(?!AQ)[A-Z]{2}$/.test(country) && { country }) }
     })
-    if (hosts.length === 0) throw new VivimError('link-directory-failed')
-    return [...new Map(hosts.map((one) => [one.url, one])).values()]
+    if (hosts.length === 0) throw new VivimError('link-directory-failed', skipped ? `Unreadable entries: ${skipped}.` : undefined)
+    return { items: [...new Map(hosts.map((one) => [one.url, one])).values()], skipped }
   }
 
   return {
@@ -120,10 +122,10 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
     wait: (milliseconds: number) => new Promise<void>((resolve) => context.after(milliseconds, resolve)),
     offerOf,
     /** The directory shuffles its list, which spreads users over the hosts. */
-    listed: async () => (await listed()).slice(0, MAX_LISTED),
+    listed: () => listed().then(({ items, skipped }) => ({ items: items.slice(0, MAX_LISTED), skipped })),
     /** Asks one host at a time, in random order, so that few of them learn the user's address. Error: `link-directory-failed`. */
     async suggest(except: readonly string[]): Promise<HostOffer> {
-      const others = (await listed()).map(({ url }) => url).filter((url) => !except.includes(url))
+      const others = (await listed()).items.map(({ url }) => url).filter((url) => !except.includes(url))
       const drawn = others.map((url) => ({ url, lot: Buffer.from(context.random(4)).readUInt32BE() }))
       for (const { url } of drawn.sort((a, b) => a.lot - b.lot).slice(0, probes.count)) {
         const offer = await offerOf(url, probes.timeout).catch(ignoreErrors())

@@ -15,11 +15,12 @@ import { pageParts } from '../../contract/social/page-parts.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { LinkedShare } from '../sharing/index.ts'
 import type { LinksDeps } from './deps.ts'
 import { createGuests } from './guests.ts'
 import { createHosts, type HostOffer } from './hosts.ts'
 import { hasThread, ownThreadOf, ownThreadRoutes } from './own-thread.ts'
-import { chosenHost, hasExpired, isLive, keyOf, mustDelete, uploadsByShare } from './store.ts'
+import { chosenHost, hasExpired, isLive, keyOf, mustDelete, type StoredUpload, uploadsByShare } from './store.ts'
 import { createUnreadable } from './unreadable.ts'
 import { createWatcher } from './watcher.ts'
 
@@ -70,13 +71,17 @@ export function createLinks(
     return { share, handedOut, live, isHosted, mayAnswer: isHosted ? live?.link.replies === true : hasThread(share) }
   }
 
+  const awaitedHosts = (handedOut: readonly StoredUpload[], share: LinkedShare): string[] => [
+    ...new Set(handedOut.filter((one) => mustDelete(one, share, clock.now())).map(({ host }) => host)),
+  ]
+
   sharing.onView(async (account, view) => {
     if (!(await watcher.uploadsOf(account, view.id)).some(({ link }) => link)) return view
     const { share, handedOut, live, isHosted } = await find(account, view.id, true)
     const now = clock.now()
     const shown = live ?? handedOut.at(-1)
     if (!shown?.link) return view
-    const deletingFrom = [...new Set(handedOut.filter((one) => mustDelete(one, share, now)).map(({ host }) => host))]
+    const deletingFrom = awaitedHosts(handedOut, share)
     if (!isHosted && deletingFrom.length === 0) return view
     const { expires, replies, files, invite } = shown.link
     const isEnded = shown.stage === 'deleted' || mustDelete(shown, share, now)
@@ -155,7 +160,7 @@ export function createLinks(
       },
       async 'web-links.find-hosts'(_, { account }) {
         spendCall(account)
-        return { items: await hosts.listed(), next: null }
+        return { ...(await hosts.listed()), next: null }
       },
       async 'web-links.suggest-host'({ except }, { account }) {
         spendCall(account)
@@ -187,6 +192,16 @@ export function createLinks(
           await watcher.look(account, upload)
         }
         return await viewOf(id, call)
+      },
+      async 'web-links.deleting'(_, { account }) {
+        const items = []
+        for (const [id, uploads] of await uploadsByShare(records(account))) {
+          const open = uploads.filter((one) => one.link && one.stage !== 'deleted' && !hasExpired(one, clock.now()))
+          const share = open.length > 0 && (await sharing.linkedShare(account, id, { forOwner: true }))
+          const awaited = share ? awaitedHosts(open, share) : []
+          if (share && awaited.length > 0) items.push({ id, conversations: share.conversations, hosts: awaited })
+        }
+        return { items, next: null }
       },
       async 'web-links.replies'({ share }, { account }) {
         const { share: linked, live, isHosted, mayAnswer } = await find(account, share, true)

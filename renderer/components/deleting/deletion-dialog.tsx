@@ -14,6 +14,7 @@ import { useWrite } from '../../queries/write.ts'
 import { Checkbox } from '../forms/fields.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import ConfirmDialog from '../overlays/confirm-dialog.tsx'
+import { AwaitedDeletions } from '../social/links/awaited-deletion.tsx'
 import { revokeShares, useOpenLinksWarning } from '../social/revoking.ts'
 import { audienceName } from '../social/updates/audience-name.ts'
 import css from './deletion-dialog.module.css'
@@ -91,6 +92,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       <Copies kind="conversations" items={own.data?.conversations} {...list} />
       <Copies kind="shares" items={all.data?.shares} details={audiences} {...list} />
       <Copies kind="drafts" items={all.data?.drafts} {...list} />
+      <AwaitedDeletions conversations={[...ids, ...copies]} />
       {!!all.data?.messages && <p>{text('library.delete.messages', { count: all.data.messages })}</p>}
       <p>{text('library.delete.backups')}</p>
       <UpgradeCopy />

@@ -209,10 +209,12 @@ function Editor({ initial, share, circle, note, shared, close, draft, hasDraft, 
     plain: isPlain,
     fediverse: isFederated,
   })
+  // There is no link to copy before the others have consented.
+  const copies = plan.copies && (involved.length === 0 || rule === 'author')
   const label =
     plan.suggestion && plan.hostName
-      ? text('links.copy.at', { host: plan.hostName })
-      : text(plan.copies ? 'links.copy' : invite ? 'friends.invite.create' : isEdit ? 'social.save' : 'social.share')
+      ? text(copies ? 'links.copy.at' : 'links.share.at', { host: plan.hostName })
+      : text(copies ? 'links.copy' : invite ? 'friends.invite.create' : isEdit ? 'social.save' : 'social.share')
   const hint =
     hasInvite && !policy.link && !policy.public && !plan.usesHost
       ? 'friends.share.readers'
@@ -350,12 +352,12 @@ function Editor({ initial, share, circle, note, shared, close, draft, hasDraft, 
       <div className={own.more}>
         <Disclosure title={text('social.share.options')} isSet={hasOptions}>
           {shown?.steps && <ShareSteps count={shown.steps} source={source} change={change} />}
-          {conversation && source.items?.includes(conversation) && (
+          {conversation && source.items?.includes(conversation) && (!plan.isOnlyOnHost || follow !== 'off') && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
           {!hasParts && titleField}
           <More>
-            <PolicyFields policy={policy} change={setPolicy} />
+            <PolicyFields policy={policy} change={setPolicy} isOnHost={plan.isOnlyOnHost} hasInvite={hasInvite} />
             <ContentOptions source={source} change={change} />
             <Rare shown={asksConsent}>
               <PeopleField

@@ -5,7 +5,7 @@ import { useState } from 'react'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { PolicyInput } from '../../../node-core/contract/api/social/shares.ts'
-import { actions, defaultPermissions } from '../../../node-core/contract/social/policy.ts'
+import { actions, copyingActions, defaultPermissions } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { isFriend, useContacts } from '../../queries/contacts.ts'
 import { useRead } from '../../queries/social.ts'
@@ -147,13 +147,28 @@ export function changedIn(policy: PolicyInput) {
   }
 }
 
-export function PolicyFields({ policy, change }: PolicyProps) {
+interface FieldsProps extends PolicyProps {
+  /** True if the share's link can only be on a link host. */
+  isOnHost: boolean
+  hasInvite: boolean
+}
+
+/** Offers only what can apply to the audience. A field that already has a value stays, so that it can be cleared. */
+export function PolicyFields({ policy, change, isOnHost, hasInvite }: FieldsProps) {
   const text = useText()
   const permissions = { ...defaultPermissions(policy.public ?? false), ...policy.permissions }
   const changed = changedIn(policy)
+  const hasOthers = hasInvite || policy.public || policy.friends || policy.circles?.length || policy.people?.length
+  const isForGuests = Boolean(policy.link) && !hasOthers
+  const offered = actions.filter((action) => {
+    if (action === 'view') return true
+    if (policy.maxViews) return !copyingActions.includes(action) && !isForGuests
+    return !isForGuests || action === 'comment' || action === 'save'
+  })
+  const dates = isOnHost && !changed.starts ? (['expires'] as const) : (['expires', 'starts'] as const)
   return (
     <>
-      {(['expires', 'starts'] as const).map((field) => (
+      {dates.map((field) => (
         <Rare key={field} shown={field === 'expires' || changed[field]}>
           <Field
             label={text(`social.policy.${field}`)}
@@ -163,19 +178,22 @@ export function PolicyFields({ policy, change }: PolicyProps) {
           />
         </Rare>
       ))}
-      <Rare shown={changed.maxViews}>
-        <Field
-          label={text('social.policy.views')}
-          type="number"
-          min={1}
-          value={policy.maxViews ?? ''}
-          onChange={({ target }) => change({ ...policy, maxViews: target.valueAsNumber || null })}
-        />
-      </Rare>
+      {(changed.maxViews || !(isOnHost || policy.public)) && (
+        <Rare shown={changed.maxViews}>
+          <Field
+            label={text('social.policy.views')}
+            type="number"
+            min={1}
+            value={policy.maxViews ?? ''}
+            onChange={({ target }) => change({ ...policy, maxViews: target.valueAsNumber || null })}
+          />
+          {changed.maxViews && <p className={css.soft}>{text('links.view-limit')}</p>}
+        </Rare>
+      )}
       <Rare shown={changed.permissions}>
         <fieldset className={css.group}>
           <legend>{text('social.policy.allow')}</legend>
-          {actions.map((action) => (
+          {offered.map((action) => (
             <Checkbox
               key={action}
               label={text(`social.action.${action}`)}
@@ -184,15 +202,19 @@ export function PolicyFields({ policy, change }: PolicyProps) {
             />
           ))}
         </fieldset>
-        {Boolean(policy.circles?.length) && permissions.save && <p className={css.soft}>{text('updates.save')}</p>}
+        {Boolean(policy.circles?.length) && permissions.save && !policy.maxViews && (
+          <p className={css.soft}>{text('updates.save')}</p>
+        )}
       </Rare>
-      <Rare shown={changed.except}>
-        <PeopleField
-          label={text('social.policy.except')}
-          value={policy.except}
-          change={(except) => change({ ...policy, except })}
-        />
-      </Rare>
+      {(changed.except || !isForGuests) && (
+        <Rare shown={changed.except}>
+          <PeopleField
+            label={text('social.policy.except')}
+            value={policy.except}
+            change={(except) => change({ ...policy, except })}
+          />
+        </Rare>
+      )}
     </>
   )
 }

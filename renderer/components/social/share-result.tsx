@@ -12,8 +12,9 @@ import { copyText } from '../copy-text.ts'
 import { Disclosure } from '../forms/disclosure.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { Modal } from '../overlays/modal.tsx'
+import { AwaitedDeletion } from './links/awaited-deletion.tsx'
 import { nameOfHost } from './links/host-choice.tsx'
-import { AwaitedDeletion, Uploading } from './links/hosted-link.tsx'
+import { Uploading } from './links/hosted-link.tsx'
 import type { LinkUpload } from './links/link-options.tsx'
 import { SendShareInvite, type SentShare } from './share-invite.tsx'
 import { ShareLink } from './share-link.tsx'
@@ -86,7 +87,8 @@ export function useHandOut(earlier: string | null | undefined) {
     async (call, { share, upload }: Saved) => (upload ? await call(webLinks['web-links.upload'], upload) : share),
     {
       async done(linked, { share: { invite }, upload }) {
-        const isFresh = linked.reachable && linked.state === 'active' && linked.link !== earlier && (upload || !invite)
+        const opens = linked.state === 'active' || linked.state === 'scheduled'
+        const isFresh = linked.reachable && opens && linked.link !== earlier && (upload || !invite)
         const isCopied = Boolean(isFresh && linked.link && (await copyText(linked.link)))
         setSent({ ...linked, isCopied, ...(invite && { invite }) })
       },

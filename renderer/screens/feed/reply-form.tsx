@@ -38,7 +38,7 @@ interface Props {
  * Whether a reply to the user's own post is meant for the guests of its link. If it has other readers too, guests stay `apart`,
  * because they must not get what was written for friends.
  */
-function useGuests({ id, own, audience }: FeedItem, isToPost: boolean): 'none' | 'only' | 'apart' | 'unknown' {
+export function useGuests({ id, own, audience }: FeedItem, isToPost: boolean): 'none' | 'only' | 'apart' | 'unknown' {
   const enabled = own && isToPost
   const thread = useRead(webLinks['web-links.replies'], { share: id }, { enabled }).data
   const hasLink = enabled && (audience === 'link' || Boolean(thread?.items.length))

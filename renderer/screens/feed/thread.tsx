@@ -15,6 +15,7 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Related } from '../../components/related.tsx'
 import { Pending } from '../../components/social/controls.tsx'
+import { AwaitedDeletions } from '../../components/social/links/awaited-deletion.tsx'
 import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { PostMentions } from '../../components/social/mentions.tsx'
 import own from '../../components/social/post.module.css'
@@ -28,7 +29,7 @@ import { Skeleton } from '../reader/transcript/skeleton.tsx'
 import { NoReplies } from './no-replies.tsx'
 import { PostReader } from './post-reader.tsx'
 import { Replies } from './replies.tsx'
-import { ReplyForm } from './reply-form.tsx'
+import { ReplyForm, useGuests } from './reply-form.tsx'
 
 /** The fragment is `reply` to write one, `replies` to read them, or the id of the reply to show. */
 export default function ThreadScreen({ id }: { id: string }) {
@@ -50,6 +51,7 @@ export default function ThreadScreen({ id }: { id: string }) {
       ) : error ? (
         <SocialPage back={<Back to="/feed" />}>
           <h1 className="visually-hidden">{text('social.post')}</h1>
+          <AwaitedDeletions post={id} />
           {isGone ? (
             <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
           ) : (
@@ -60,6 +62,17 @@ export default function ThreadScreen({ id }: { id: string }) {
         <Skeleton leading={<Back to="/feed" />} title={undefined} />
       )}
     </ErrorSubject>
+  )
+}
+
+/** On a post that only has a link, the reply bar answers the guests. */
+function ThroughLink({ post }: { post: Thread['post'] }) {
+  const guests = useGuests(post, true)
+  return (
+    <>
+      <AwaitedDeletions post={post.id} />
+      <GuestReplies share={post.id} hasAnswerField={guests === 'only' || guests === 'unknown'} />
+    </>
   )
 }
 
@@ -83,7 +96,7 @@ function OpenPost({ thread, target }: { thread: Thread; target: string }) {
   const loadFile: LoadFile = async (index) => (await download(posts['posts.file'], { post: id, index })).blob()
   const missing =
     isExcerpt && (whole.error ? <ErrorNotice error={whole.error} again={() => void whole.refetch()} /> : <Loading />)
-  const related = post.own ? <GuestReplies share={id} /> : !limited && <Related post={id} />
+  const related = post.own ? <ThroughLink post={post} /> : !limited && <Related post={id} />
 
   if (isExcerpt && !whole.error && !isSlow) return <Skeleton leading={<Back to="/feed" />} title={undefined} />
   if (hasConversation && (!content.warning || isUncovered))

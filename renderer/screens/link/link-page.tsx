@@ -4,6 +4,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { MessageSquareShare, Reply } from 'lucide-react'
 import { type RefObject, useEffect, useId, useMemo, useRef, useState } from 'react'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { highlightIn } from '../../../node-core/contract/social/highlight.ts'
 import type { OpenedLink } from '../../../node-core/contract/social/links/reader.ts'
 import { type GuestReply, guestLimits } from '../../../node-core/contract/social/links/replies.ts'
@@ -24,6 +25,10 @@ import social from '../../components/social/social.module.css'
 import { withoutSaved } from '../../queries/drafts.ts'
 import { useWrite } from '../../queries/write.ts'
 import { ContinueLink } from './continue-link.tsx'
+
+/** The reader gets the same words for all of these, so that a revoked link looks like one that has not started. */
+export const isUnavailable = (error: unknown): boolean =>
+  isVivimError(error, 'not-found', 'peer-unreachable', 'link-host-unreachable', 'link-host-busy', 'too-many-requests')
 
 /** `name` is the reader's, if it is known. */
 export function LinkPage({ link, name = '' }: { link: OpenedLink; name?: string | undefined }) {

@@ -14,7 +14,7 @@ import type { Fetch } from '../../client.ts'
 import { appKit } from '../../components/content/kit.ts'
 import { Pending } from '../../components/social/controls.tsx'
 import { AppQueryClient } from '../../queries/query-client.ts'
-import { LinkPage } from './link-page.tsx'
+import { isUnavailable, LinkPage } from './link-page.tsx'
 
 interface Props extends Omit<ReaderDeps, 'send' | 'wait'> {
   fetch: Fetch
@@ -84,10 +84,11 @@ function Shared({ fetch, site, random, now }: Props) {
     <Frame site={site} invite={invitation || undefined}>
       {data ? (
         <LinkPage link={data} />
-      ) : isVivimError(error, 'peer-unreachable', 'link-host-unreachable', 'link-host-busy', 'too-many-requests') ? (
-        <h1>{text('repair.link.later')}</h1>
-      ) : isVivimError(error, 'not-found') ? (
-        <h1>{text('social.link.gone')}</h1>
+      ) : isUnavailable(error) ? (
+        <>
+          <h1>{text('links.unavailable')}</h1>
+          <p>{text('links.unavailable.next')}</p>
+        </>
       ) : (
         <Pending error={error} />
       )}

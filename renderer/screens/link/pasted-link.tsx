@@ -11,13 +11,13 @@ import { openInvite } from '../../app/open-invite.ts'
 import type { Call } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import { appKit } from '../../components/content/kit.ts'
-import { ErrorSubject } from '../../components/errors.ts'
+import { ErrorSubject, InputError } from '../../components/errors.ts'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
 import css from '../../components/social/links/links.module.css'
 import social from '../../components/social/social.module.css'
 import { useProfile } from '../../queries/social.ts'
-import { LinkPage } from './link-page.tsx'
+import { isUnavailable, LinkPage } from './link-page.tsx'
 
 export default function PastedLink({ pasted, close }: { pasted: string; close(): void }) {
   const text = useText()
@@ -25,8 +25,11 @@ export default function PastedLink({ pasted, close }: { pasted: string; close():
   const name = useProfile().data?.profile?.name
   const [link, setLink] = useState<OpenedLink>()
   const address = findLink(pasted)
+  function explained(error: unknown): never {
+    throw isUnavailable(error) ? new InputError(`${text('links.unavailable')} ${text('links.unavailable.next')}`) : error
+  }
   async function open(call: Call): Promise<void> {
-    const { files, replies, unreadable = 0, ...share } = await call(webLinks['web-links.open'], { link: pasted })
+    const { files, replies, unreadable = 0, ...share } = await call(webLinks['web-links.open'], { link: pasted }).catch(explained)
     setLink({
       ...share,
       files: files.map((file) => (file === null ? null : fromBase64(file))),

@@ -19,8 +19,9 @@ import { Confirm } from '../../components/overlays/confirm.tsx'
 import { Fact, Facts } from '../../components/parts.tsx'
 import { PagedList, Pending } from '../../components/social/controls.tsx'
 import DeviceDrafts from '../../components/social/device-drafts.tsx'
+import { AwaitedDeletion } from '../../components/social/links/awaited-deletion.tsx'
 import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
-import { AwaitedDeletion } from '../../components/social/links/hosted-link.tsx'
+import { ShareLimits } from '../../components/social/links/share-limits.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { RestoredLinks } from '../../components/social/restored-links.tsx'
@@ -112,6 +113,7 @@ function ShareFacts({ share }: { share: Share }) {
       <span className={css.soft}>
         <TimeAgo time={share.created} />
       </span>
+      <ShareLimits share={share} />
       {share.notTold && <NotTold {...share.notTold} />}
     </div>
   )

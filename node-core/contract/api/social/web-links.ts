@@ -50,7 +50,9 @@ export const webLinks = defineMethods({
     http: 'POST /api/v1/link-host/directory',
     summary: 'Fetches hosts from PrivateBin’s directory, in which anyone can list one.',
     input: z.strictObject({}),
-    output: pageOf(z.object({ url: z.string(), country: z.string().optional().describe('An ISO 3166 code.') })),
+    output: pageOf(z.object({ url: z.string(), country: z.string().optional().describe('An ISO 3166 code.') })).extend({
+      skipped: count.describe('How many of its entries could not be read.'),
+    }),
     errors: ['link-directory-failed'],
   },
   'web-links.suggest-host': {
@@ -92,6 +94,16 @@ export const webLinks = defineMethods({
     input: z.strictObject({ share: postId }),
     output: share,
     errors: ['not-found', ...hostErrors],
+  },
+  'web-links.deleting': {
+    ...access,
+    capability: 'read',
+    http: 'GET /api/v1/link-host/deletions',
+    shows: ['shares', 'named post'],
+    summary: 'Lists the shares whose ended links may still open, because a host has not confirmed the deletion.',
+    input: z.strictObject({}),
+    output: pageOf(z.object({ id: postId, conversations: z.array(z.string()), hosts: z.array(z.string()) })),
+    errors: [],
   },
   'web-links.replies': {
     ...access,

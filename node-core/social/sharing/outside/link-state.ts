@@ -9,6 +9,7 @@ import type { AccountCall } from '../content/select.ts'
 import { savedTextsIn } from '../editing/saved-copies.ts'
 import { decide } from '../rules/policy.ts'
 import { ignoringViews, loadAccess, requireApplied } from '../store/access.ts'
+import { conversationsIn } from '../store/collections.ts'
 import { awaitsCheck } from '../store/restore-hold.ts'
 import type { OutsideServices } from './services.ts'
 
@@ -20,6 +21,7 @@ export interface LinkedShare {
   readonly maySave: boolean
   readonly hasViewLimit: boolean
   readonly expires: number | null
+  readonly conversations: string[]
   /** Grows with each change of the content. */
   readonly edition: number
   /** Changes when the link is turned off and on again. */
@@ -50,6 +52,7 @@ export async function linkedShareOf(
     awaitsCheck: () => awaitsCheck(deps, account, access.share),
     edition: snapshot?.time ?? Infinity,
     linkKey,
+    conversations: conversationsIn(access.share) ?? [],
     async requireShareable(call) {
       await requireOpenSources(deps, account, access.share)
       requireSavedAudience(await savedTextsIn(deps, call, snapshot?.source ?? {}), { link: true })

@@ -5,6 +5,7 @@ import {
   type CircleRole,
   type ConsentAnswer,
   type ConsentRule,
+  copyingActions,
   type Decision,
   type DenialReason,
   defaultPermissions,
@@ -45,7 +46,6 @@ export const hasAudience = (policy: Policy): boolean =>
 
 const deny = (reason: DenialReason): Decision => ({ allowed: false, reason })
 /** These make a copy, which would outlast a view limit. */
-const copyingActions: readonly Action[] = ['reshare', 'quote', 'save']
 const circleActionOf = {
   view: 'view',
   save: 'view',

@@ -3,6 +3,7 @@ import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type LinkHost, webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { DAY } from '../../../../node-core/contract/durations.ts'
+import type { Output } from '../../../../node-core/contract/method.ts'
 import { useText } from '../../../app/language/language.tsx'
 import type { Suggestion } from '../../../queries/host-suggestion.ts'
 import { useRead } from '../../../queries/social.ts'
@@ -28,13 +29,27 @@ export const nameOfHost = (url: string): string => new URL(url).host
 /** A ref that scrolls into view what the user must read before confirming. On a phone, it may be off the screen. */
 export const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
 
-/** `children` are further ways to get a link. */
-export function SuggestedHost({ suggestion: { host, error, next }, children }: { suggestion: Suggestion; children?: ReactNode }) {
+interface SuggestedProps {
+  suggestion: Suggestion
+  /** Further ways to get a link. */
+  children?: ReactNode
+}
+
+export function SuggestedHost({ suggestion: { host, error, next, isAsked, ask }, children }: SuggestedProps) {
   const text = useText()
   const name = host && nameOfHost(host.url)
   return (
     <div className={social.card}>
-      {error && !host ? (
+      {!isAsked ? (
+        <>
+          <p>{text('links.host.needed')}</p>
+          <div ref={reveal}>
+            <Button kind="primary" onClick={ask}>
+              {text('links.host.suggest')}
+            </Button>
+          </div>
+        </>
+      ) : error && !host ? (
         <ErrorSubject value={undefined}>
           <ErrorNotice error={error} again={next} />
         </ErrorSubject>
@@ -48,7 +63,7 @@ export function SuggestedHost({ suggestion: { host, error, next }, children }: {
             : text('links.host.looking')}
         </p>
       )}
-      <Disclosure title={text('links.host.another')} isSet={Boolean(error)}>
+      <Disclosure title={text(isAsked ? 'links.host.another' : 'links.host.own')} isSet={Boolean(error)}>
         {host && (
           <div>
             <Button onClick={next}>{text('links.host.next')}</Button>
@@ -65,13 +80,13 @@ export function SuggestedHost({ suggestion: { host, error, next }, children }: {
 export function HostChooser() {
   const text = useText()
   const { formatDisplayName } = useIntl()
-  const [listed, setListed] = useState<{ url: string; country?: string | undefined }[]>()
+  const [listed, setListed] = useState<Output<(typeof webLinks)['web-links.find-hosts']>>()
   return (
     <ErrorSubject value={undefined}>
       <p className={social.soft}>{text('links.host.about')}</p>
       <div className={css.hosts}>
         {listed ? (
-          listed.map(({ url, country }) => (
+          listed.items.map(({ url, country }) => (
             <ActionButton
               key={url}
               label={[nameOfHost(url), country && formatDisplayName(country, { type: 'region' })].filter(Boolean).join(' · ')}
@@ -83,10 +98,11 @@ export function HostChooser() {
             label={text('links.host.find')}
             action={(call) => call(webLinks['web-links.find-hosts'], {})}
             reload={false}
-            done={({ items }) => setListed(items)}
+            done={setListed}
           />
         )}
       </div>
+      {Boolean(listed?.skipped) && <p className={social.soft}>{text('links.host.skipped', { count: listed?.skipped ?? 0 })}</p>}
       <Form
         kind="plain"
         submit={text('links.host.use')}

@@ -11,8 +11,7 @@ import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { copyText } from '../../copy-text.ts'
 import { ErrorSubject } from '../../errors.ts'
-import { ActionButton } from '../../forms/action-button.tsx'
-import { ErrorNotice, Notice } from '../../notice.tsx'
+import { ErrorNotice } from '../../notice.tsx'
 import { Progress } from '../../progress.tsx'
 import css from '../social.module.css'
 import { ChosenHost, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
@@ -33,21 +32,6 @@ export function HostedFacts({ share: { hostedLink, guestReplies } }: { share: Sh
     invite && text('links.with-invite'),
   ]
   return <p className={css.soft}>{sentences.filter(Boolean).join(' ')}</p>
-}
-
-/** Until a host confirms the deletion, the link may still open. */
-export function AwaitedDeletion({ share: { id, hostedLink } }: { share: Share }) {
-  const text = useText()
-  const { formatList } = useIntl()
-  if (!hostedLink?.deletingFrom.length) return null
-  return (
-    <Notice kind="warning">
-      <p role="status">{text('links.deleting', { host: formatList(hostedLink.deletingFrom.map(nameOfHost)) })}</p>
-      <div className={css.row}>
-        <ActionButton label={text('app.again')} action={(call) => call(webLinks['web-links.check'], { share: id })} />
-      </div>
-    </Notice>
-  )
 }
 
 export function Uploading({ host }: { host: string }) {
@@ -87,11 +71,11 @@ export function MakeLink({ share, invite, failure, failedAt, copied }: MakeProps
   const [hadFiles, setHadFiles] = useState(true)
   // A host that was tried is not suggested again.
   const [tried, setTried] = useState(failedAt ? [failedAt] : [])
-  const [wantsHost, setWantsHost] = useState(false)
   const problem = isPending || isDone ? undefined : (error ?? failure)
   const hasFailed = Boolean(problem) && host?.url === tried.at(-1)
-  const isSuggesting = !isPending && (host ? hasFailed && isHostFault(problem) : wantsHost)
-  const suggestion = useSuggestion(isSuggesting, tried)
+  const needsHost = !isPending && (!host || (hasFailed && isHostFault(problem)))
+  const suggestion = useSuggestion(needsHost, tried)
+  const isSuggesting = needsHost && (Boolean(host) || suggestion.isAsked)
   const { state, hostedLink, reachable, policy } = share
   if (host === undefined || policy.maxViews || (!host && reachable && !hostedLink)) return null
   if (state !== 'active') return <p className={css.soft}>{text('links.waiting')}</p>
@@ -123,7 +107,7 @@ export function MakeLink({ share, invite, failure, failedAt, copied }: MakeProps
           </Button>
         )}
         {host && mayShrink && <Button onClick={() => upload(host.url, false)}>{text('links.upload.without-files')}</Button>}
-        {!host && !wantsHost && <Button onClick={() => setWantsHost(true)}>{text('links.host.offer')}</Button>}
+        {!host && !isSuggesting && <Button onClick={suggestion.ask}>{text('links.host.offer')}</Button>}
       </div>
       {host && !isSuggesting && <ChosenHost host={host} />}
     </section>

@@ -3,7 +3,7 @@
 import { useIntl } from 'react-intl'
 import type { z } from 'zod'
 import type { PolicyInput, Share } from '../../../../node-core/contract/api/social/shares.ts'
-import { type LinkHost, webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
+import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { MINUTE } from '../../../../node-core/contract/durations.ts'
 import { latestEnd } from '../../../../node-core/contract/social/links/lifetime.ts'
 import { useNow } from '../../../app/clock.tsx'
@@ -52,7 +52,8 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
   // A link that people already have stays where it is.
   const isNew = !share?.policy.link || share.state === 'draft'
   const hosted = isNew ? undefined : share.hostedLink
-  const fitsHost = !policy.maxViews && !isFollowed
+  const now = useNow(MINUTE)
+  const fitsHost = !policy.maxViews && !isFollowed && (policy.starts ?? 0) <= now
   const needsHost = isNew && Boolean(policy.link) && chosen === null && address !== undefined && !hasAddress
   const suggestion = useSuggestion(needsHost && fitsHost)
   const host = chosen === null ? (suggestion.host ?? null) : chosen
@@ -61,6 +62,11 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
   const usesHost = wantsHost && fitsHost && (!isNew || Boolean(host))
   const hostUrl = usesHost ? (hosted?.host ?? host?.url) : undefined
   const opens = usesHost || (isNew ? hasAddress : !isRuledOut)
+  const { expires } = policy
+  const lifetime = expires ? host?.lifetimes?.findLast((ms) => now + ms <= latestEnd(expires, now)) : undefined
+  const isTooShort = usesHost && Boolean(expires && host?.lifetimes) && lifetime === undefined
+  // The lifetime of an existing upload was settled when it was made.
+  const isUploaded = !isNew && expires === share.policy.expires
   return {
     isWanted,
     isNew,
@@ -71,9 +77,17 @@ export function useLinkPlan({ policy, hasInvite, isFollowed, share }: Choices) {
     usesHost,
     /** Present while the user has chosen no host. Pressing the dialog's button, which names the host, agrees to it. */
     suggestion: needsHost && fitsHost ? suggestion : undefined,
-    expires: policy.expires,
+    /** True if only a host can serve the link, which rules out a later start, a view limit and following. */
+    isOnlyOnHost: Boolean(policy.link) && wantsHost && !(isNew && hasAddress),
+    /** False if the share's policy rules out guests' replies. */
+    mayReply: !policy.maxViews && policy.permissions?.comment !== false,
+    /** Present if the host has no lifetime that lasts until the expiry. `until` is the earlier end, if that is known. */
+    shorter:
+      usesHost && host && expires && !isUploaded && (lifetime ?? 0) < (expires - now) * NEARLY_ALL
+        ? { host: nameOfHost(host.url), isTooShort, until: lifetime && now + lifetime }
+        : undefined,
     hostName: hostUrl && nameOfHost(hostUrl),
-    isBlocked: (isWanted && host === undefined) || (Boolean(policy.link) && !opens),
+    isBlocked: (isWanted && host === undefined) || (Boolean(policy.link) && !opens) || (isTooShort && !isUploaded),
     /** Whether the dialog's button ends with a link on the clipboard. */
     copies: isNew && (usesHost || (Boolean(policy.link) && !hasInvite)),
     async agree(call: Client['call']): Promise<void> {
@@ -117,36 +131,28 @@ export function LinkOptions({ plan, isLink, replies, setReplies }: Props) {
       {isLink && (isNew ? isRuledOut : !hosted) && <NeedsAddress kind="link" />}
       {isRuledOut && (
         <Notice kind="warning">
-          <p role="status">{text('error.link-cannot-host')}</p>
+          <p role="status">{text('links.ruled-out')}</p>
         </Notice>
       )}
       {usesHost && isNew && host && !suggestion && <ChosenHost host={host} />}
-      {usesHost && host && plan.expires && <ShorterLifetime host={host} expires={plan.expires} />}
+      {plan.shorter && <ShorterLifetime {...plan.shorter} />}
       {usesHost && !isNew && <NewLinkNotice />}
-      {(isLink || usesHost) && !(usesHost && isNew && !host?.replies) && (
+      {(isLink || usesHost) && plan.mayReply && !(usesHost && isNew && !host?.replies) && (
         <Checkbox label={text('links.replies.allow')} checked={replies} onChange={({ target }) => setReplies(target.checked)} />
       )}
     </>
   )
 }
 
-/** Warns if the host has no lifetime that lasts until the share's expiry. */
-function ShorterLifetime({ host: { url, lifetimes }, expires }: { host: LinkHost; expires: number }) {
+function ShorterLifetime({ host, isTooShort, until }: NonNullable<LinkPlan['shorter']>) {
   const text = useText()
   const { formatDate } = useIntl()
-  const now = useNow(MINUTE)
-  const lifetime = lifetimes?.findLast((ms) => now + ms <= latestEnd(expires, now))
-  if (lifetime !== undefined && lifetime >= (expires - now) * NEARLY_ALL) return null
-  const host = nameOfHost(url)
   return (
     <Notice kind="warning">
       <p role="status">
-        {lifetime === undefined
-          ? text(lifetimes ? 'links.lifetime.none' : 'links.lifetime.unknown', { host })
-          : text('links.lifetime.shorter', {
-              host,
-              date: formatDate(now + lifetime, { dateStyle: 'medium', timeStyle: 'short' }),
-            })}
+        {until
+          ? text('links.lifetime.shorter', { host, date: formatDate(until, { dateStyle: 'medium', timeStyle: 'short' }) })
+          : text(isTooShort ? 'links.lifetime.none' : 'links.lifetime.unknown', { host })}
       </p>
     </Notice>
   )

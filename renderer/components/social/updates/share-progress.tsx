@@ -13,6 +13,7 @@ import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { ActionButton } from '../../forms/action-button.tsx'
 import { ErrorNotice } from '../../notice.tsx'
+import { AwaitedDeletions } from '../links/awaited-deletion.tsx'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 import { FollowChoice, type FollowMode, setFollowing } from './follow-choice.tsx'
@@ -31,7 +32,14 @@ const useFollowing = (id: string): Following | undefined =>
 export default function EarlierShares({ conversation, updated }: { conversation: ConversationId; updated?: () => void }) {
   const found = useRead(shares['shares.of-conversations'], { conversations: [conversation] }).data?.items ?? []
   const newest = found.filter((share) => !updated || (share.conversation && !share.picked)).sort((a, b) => b.created - a.created)
-  return newest.slice(0, MAX_SHOWN).map((share) => <ShareProgress key={share.id} share={share} updated={updated} />)
+  return (
+    <>
+      {newest.slice(0, MAX_SHOWN).map((share) => (
+        <ShareProgress key={share.id} share={share} updated={updated} />
+      ))}
+      {!updated && <AwaitedDeletions conversations={[conversation]} />}
+    </>
+  )
 }
 
 /** Why a share cannot be compared with its conversations. */
