@@ -8,7 +8,7 @@ import { warmMachine } from '../kit/nodes/machine.ts'
 import { setUpWith } from '../kit/requires.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
-const table = '| Stop | Minutes |\n| --- | --- |\n| Harbour | 12 |'
+const table = '| Stop | Minutes |\n| - | - |\n| Harbour | 12 |'
 let context: BrowserContext
 let origin: string
 setUpWith('chromium', async (cleanup) => {

@@ -25,7 +25,7 @@ const rows = [
     drawn: new RegExp(`Lime sweetens soil.*href="${soil}"`, 's'),
     onHost: new RegExp(`Lime sweetens soil.*Sources.*href="${soil}"[^>]*>Liming`, 's'),
     source: '[[1]]',
-    exported: `- [[1]](${soil} "Liming") Liming`,
+    exported: `- [\\[1\\]](${soil} "Liming") Liming`,
     saved: { type: 'text', text: expect.stringContaining(soil) },
   },
   {

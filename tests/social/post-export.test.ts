@@ -38,7 +38,7 @@ async function filesOf(download: Promise<{ bytes: AsyncIterable<Uint8Array> }>):
   return Object.fromEntries(await Promise.all(files.map(async (file) => [file.path, await textOf(file)])))
 }
 const circleFiles = (node: SocialNode) => filesOf(node.client().download('export.circle', { circle }))
-const breadName = () => `${new Date().toISOString().slice(0, 10)} .. Bread rye (#1) ${bread.slice(0, 10)}.md`
+const breadName = () => `${new Date().toISOString().slice(0, 10)} .. Bread rye ( 1) ${bread.slice(0, 10)}.md`
 
 it('saves the whole of a long post with its speakers, and a reply with its passage', async () => {
   expect(await markdownOf(bo, bread)).toMatch(
@@ -55,7 +55,7 @@ it('exports only the circle’s posts that may be saved, named by title and a sh
   const files = await circleFiles(bo)
   expect(Object.keys(files)).toEqual([breadName(), 'README.md'])
   expect(files[breadName()]).toBe(await markdownOf(bo, bread))
-  expect(files['README.md']).toContain(`(<${encodeURIComponent(breadName())}>)`)
+  expect(files['README.md']).toContain(`(${encodeURIComponent(breadName()).replace(/[()]/g, '\\$&')})`)
   expect(Object.values(files).join()).not.toMatch(/Not for keeping|Seen once|Outside/)
 })
 

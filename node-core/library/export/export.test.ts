@@ -90,7 +90,7 @@ describe('a library export', () => {
       <details>
       <summary>Reasoning</summary>
 
-      Hm &lt;/details> hm
+      Hm \\</details> hm
 
       </details>
 
@@ -115,6 +115,7 @@ describe('a library export', () => {
       </details>
 
       Three minutes.
+
       \`\`\`sh
       boil
       \`\`\`

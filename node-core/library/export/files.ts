@@ -188,7 +188,7 @@ async function* pieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array>
   for await (const text of texts) if (text !== '') yield Buffer.from(text)
 }
 /** Replaces control characters, which make editors and importers treat a file as binary. */
-export async function* readableText(texts: AsyncIterable<string> | Iterable<string>): AsyncGenerator<Uint8Array> {
+export async function* readableText(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   for await (const text of texts) yield Buffer.from(text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/g, '\ufffd'))
 }

@@ -2,6 +2,5 @@
 
 export { archiveOf } from './archive.ts'
 export { readableText } from './files.ts'
-export { closeOpenFence, details, fenced, inline } from './markdown-parts.ts'
 export { dateOf, fileNameOf, formatTime, safeTitle } from './names.ts'
 export { ignoreCorrupt } from './read.ts'

@@ -2,9 +2,11 @@
 import type { Attachment, Message } from '../../contract/content.ts'
 import type { ExportedPersonal } from '../../contract/library/export.ts'
 import { byIdOf, childrenOf, pathTo } from '../../contract/library/tree.ts'
+import { markdownFile } from '../../render/markdown-file.ts'
+import { type Block, details, heading, italic, quotation } from '../../text/markdown-nodes.ts'
 import type { ConversationTree, TreeEntry } from '../conversations/index.ts'
 import { summaryOf } from '../conversations/index.ts'
-import { closeOpenFence, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'
+import { type LinkOf, partBlocks, prose } from './markdown-parts.ts'
 import { formatTime } from './names.ts'
 import type { MessageReader } from './read.ts'
 
@@ -18,7 +20,8 @@ export interface Page {
 }
 
 /** Streams the Markdown, loading messages incrementally. */
-export async function* markdownOf({ tree, messages, personal, fileOf }: Page): AsyncGenerator<string> {
+export async function* markdownOf(page: Page): AsyncGenerator<string> {
+  const { tree, personal } = page
   const summary = summaryOf(
     tree,
     (personal?.tags ?? []).filter(({ message }) => message === undefined).map(({ tag }) => tag),
@@ -35,11 +38,17 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
     ['starred', summary.starred],
     ['archived', summary.archived],
   ]
-  // JSON values are valid YAML.
-  const lines = facts.filter(([, value]) => hasValue(value)).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
-  yield `---\n${lines.join('')}---\n\n# ${inline(summary.title ?? 'Untitled')}\n`
-  if (summary.inferred) yield '\n*The provider exports individual messages. This conversation was reconstructed from them.*\n'
+  // JSON values are valid YAML. A viewer that knows no front matter reads it as Markdown, so it holds no tag and no picture.
+  const lines = facts
+    .filter(([, value]) => hasValue(value))
+    .map(([name, value]) => `${name}: ${JSON.stringify(value).replaceAll('<', '\\u003c').replaceAll('![', '!\\u005b')}\n`)
+  yield `---\n${lines.join('')}---\n\n`
+  const inferred = italic('The provider exports individual messages. This conversation was reconstructed from them.')
+  yield* markdownFile(sectionsOf(page, [heading(1, summary.title ?? 'Untitled'), ...(summary.inferred ? [inferred] : [])]))
+}
 
+async function* sectionsOf({ tree, messages, personal, fileOf }: Page, title: Block[]): AsyncGenerator<Block[]> {
+  yield title
   const linkOf: LinkOf = (attachment) => {
     const path = fileOf(attachment)
     return path === undefined ? undefined : `../${path}`
@@ -47,10 +56,10 @@ export async function* markdownOf({ tree, messages, personal, fileOf }: Page): A
   const written = new Set<string>()
   for await (const [entry, message] of messages.each(pathTo(byIdOf(tree.entries), tree.view.leaf))) {
     written.add(entry.id)
-    yield messageMarkdown(entry, message, linkOf)
+    yield messageBlocks(entry, message, linkOf)
   }
   yield* otherBranches(tree, messages, written, linkOf)
-  yield notesMarkdown(personal)
+  yield noteBlocks(personal)
 }
 
 async function* otherBranches(
@@ -58,7 +67,7 @@ async function* otherBranches(
   messages: MessageReader,
   written: Set<string>,
   linkOf: LinkOf,
-): AsyncGenerator<string> {
+): AsyncGenerator<Block[]> {
   const parents = childrenOf(tree.entries)
   const byId = byIdOf(tree.entries)
   const leaves = tree.entries.filter((entry) => !parents.has(entry.id) && entry !== tree.view.leaf)
@@ -70,38 +79,41 @@ async function* otherBranches(
     const from = above
       ? `Branches off after: ${roleLabel(above)}${above.time === undefined ? '' : ` · ${formatTime(above.time)}`}`
       : 'From the beginning'
-    yield `\n---\n\n# Branch ${n + 2} of ${leaves.length + 1}\n\n*${from}*\n`
+    yield [rule, heading(1, `Branch ${n + 2} of ${leaves.length + 1}`), italic(from)]
     for await (const [entry, message] of messages.each(path)) {
       written.add(entry.id)
-      yield messageMarkdown(entry, message, linkOf)
+      yield messageBlocks(entry, message, linkOf)
     }
   }
 }
 
-function messageMarkdown(entry: TreeEntry, message: Message, linkOf: LinkOf): string {
+function messageBlocks(entry: TreeEntry, message: Message, linkOf: LinkOf): Block[] {
   const marks = [
-    message.author && inline(message.author),
-    entry.model && inline(entry.model),
+    roleLabel(entry),
+    message.author,
+    entry.model,
     entry.time !== undefined && formatTime(entry.time),
     entry.hidden && 'hidden by the provider',
-  ].filter(Boolean)
-  const heading = `\n## ${roleLabel(entry)}${marks.length > 0 ? ` · ${marks.join(' · ')}` : ''}\n\n`
-  const folded = entry.folded || entry.hidden
-  const body = message.parts.map((part) => partMarkdown(part, linkOf, folded)).filter((text) => text !== '')
-  const text = body.join('\n\n') || '*(empty)*'
-  return `${heading}${folded ? details('Additional context', text) : text}\n`
+  ]
+  const parts = partBlocks(message.parts, linkOf)
+  const body = parts.length > 0 ? parts : [italic('(empty)')]
+  return [
+    heading(2, marks.filter(Boolean).join(' · ')),
+    ...(entry.folded || entry.hidden ? details('Additional context', body) : body),
+  ]
 }
 
-function notesMarkdown(personal: ExportedPersonal | undefined): string {
-  if (!personal || personal.notes.length === 0) return ''
-  const notes = personal.notes.map(({ text, updated, edits }) => {
-    const instead = edits ? `*In place of:*\n\n${quoted(edits.original)}\n\n` : ''
-    return `${updated ? `*${formatTime(updated)}*\n\n` : ''}${instead}${closeOpenFence(text).trim()}\n`
-  })
-  return `\n---\n\n# Your notes\n\n${notes.join('\n')}`
+function noteBlocks(personal: ExportedPersonal | undefined): Block[] {
+  if (!personal || personal.notes.length === 0) return []
+  const notes = personal.notes.flatMap(({ text, updated, edits }) => [
+    ...(updated ? [italic(formatTime(updated))] : []),
+    ...(edits ? [italic('In place of:'), quotation([prose(edits.original)])] : []),
+    prose(text),
+  ])
+  return [rule, heading(1, 'Your notes'), ...notes]
 }
 
-const quoted = (text: string): string => text.trim().replace(/^/gm, '> ')
+const rule: Block = { type: 'thematicBreak' }
 const names = { user: 'You', assistant: 'Assistant', system: 'System', tool: 'Tool' } as const
 const roleLabel = ({ role }: TreeEntry): string => names[role]
 const hasValue = (value: unknown): boolean => value !== null && value !== false && (!Array.isArray(value) || value.length > 0)

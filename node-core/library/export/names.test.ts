@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ConversationId } from '../../contract/ids.ts'
 import { isAttachment } from '../imports/reading/names.ts'
 import { blobPathOf, dateOf, fileNameOf, safeTitle } from './names.ts'
@@ -37,4 +37,10 @@ describe('exported file names', () => {
     for (const path of ['', 'export.zip!/', 'a/b/']) expect(isAttachment(`${path}${blobPathOf(blob, 'a.json', '')}`)).toBe(true)
     expect(isAttachment('conversations/2026-05-01 x abcdefghij.json')).toBe(false)
   })
+})
+
+it('names a file by the local day, without the characters that break a link in Obsidian', () => {
+  vi.stubEnv('TZ', 'America/Denver')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  expect(fileNameOf('a', 'C# records [draft] ^1', Date.UTC(2026, 11, 1, 2))).toBe('2026-11-30 C records draft 1 a')
 })

@@ -9,12 +9,12 @@ export function fileNameOf(id: string, title: string | null, time: number | null
   return `${dateOf(time) ?? 'undated'} ${safeTitle(title ?? '') || 'Untitled'} ${id.slice(0, ID)}`
 }
 
-/** Removes invisible characters and those invalid in Windows, macOS or Linux file names. */
+/** Removes invisible characters those invalid in Windows, macOS or Linux file names, and those that Obsidian cannot link to. */
 export function safeTitle(title: string): string {
   const clean = title
     .slice(0, 1000)
     .normalize('NFC')
-    .replace(/[\p{C}<>:"/\\|?*\s]+/gu, ' ')
+    .replace(/[\p{C}<>:"/\\|?*#^[\]\s]+/gu, ' ')
     .trim()
   let kept = ''
   let bytes = 0
@@ -26,9 +26,11 @@ export function safeTitle(title: string): string {
   return kept.replace(/[. ]+$/, '')
 }
 
-/** Formats Unix milliseconds as a UTC date such as `2026-05-01`. */
+/** Formats Unix milliseconds as this computer's date, such as `2026-05-01`. */
 export function dateOf(time: number | null | undefined): string | undefined {
-  return time == null || !(Math.abs(time) <= 8.64e15) ? undefined : new Date(time).toISOString().slice(0, -14)
+  return time == null || !(Math.abs(time) <= 8.64e15)
+    ? undefined
+    : new Date(time - new Date(time).getTimezoneOffset() * 60_000).toJSON()?.slice(0, -14)
 }
 
 /** Formats Unix milliseconds as `2026-05-01 12:30 UTC`. */

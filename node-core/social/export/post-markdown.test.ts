@@ -17,22 +17,26 @@ const reply = (id: string, name: string, text: string, more = {}) => ({
   ...more,
 })
 const unit = (role: string, text: string, more = {}) => ({ role, kind: 'prose', text, first: true, ...more })
-const write = (content: object, more = {}, pathOf?: (index: number) => string) =>
-  postMarkdown(
-    {
-      author: person('Ada'),
-      own: true,
-      published: NOON,
-      thread: [],
-      content: { units: [], attachments: [], ...content },
-      ...more,
-    } as never,
-    pathOf,
-  )
+const write = async (content: object, more = {}, pathOf?: (index: number) => string) =>
+  (
+    await Array.fromAsync(
+      postMarkdown(
+        {
+          author: person('Ada'),
+          own: true,
+          published: NOON,
+          thread: [],
+          content: { units: [], attachments: [], ...content },
+          ...more,
+        } as never,
+        pathOf,
+      ),
+    )
+  ).join('')
 const treeOf = (markdown: string) => fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] })
 const nodesIn = (node) => [node, ...(node.children ?? []).flatMap(nodesIn)]
 
-it('writes the speakers, the dates, and each reply with its passage', () => {
+it('writes the speakers, the dates, and each reply with its passage', async () => {
   const units = [
     unit('user', 'How long?'),
     unit('assistant', 'An hour, at 220 degrees.\n\n'),
@@ -43,7 +47,9 @@ it('writes the speakers, the dates, and each reply with its passage', () => {
     reply('a', 'Bo', 'Too hot', { passage: { unit: 1, text: '220 degrees' } }),
     reply('b', 'Ada', 'True', { parent: 'a', passage: null }),
   ]
-  expect(write({ title: 'Bread', comment: 'Try it', model: 'gpt-4o', units }, { thread, circle: { name: 'Kitchen' } })).toBe(
+  expect(
+    await write({ title: 'Bread', comment: 'Try it', model: 'gpt-4o', units }, { thread, circle: { name: 'Kitchen' } }),
+  ).toBe(
     `# Bread
 
 Shared by Ada (@ada) in Kitchen · 2026-05-01 12:00 UTC
@@ -89,25 +95,25 @@ Shared by Ada (@ada) in Kitchen · 2026-05-01 12:00 UTC
   )
 })
 
-it('keeps code as it is, and shows other HTML as text', () => {
+it('keeps code as it is, and shows other HTML as text', async () => {
   const code = '<blockquote>\n\t```\n</blockquote>'
   const units = [
     unit('assistant', 'Use `<div>`, not <script>.<br>See <https://example.org>.'),
     unit('assistant', '', { kind: 'code', code, language: 'html', first: false }),
   ]
-  const nodes = nodesIn(treeOf(write({ units })))
+  const nodes = nodesIn(treeOf(await write({ units })))
   const valuesOf = (type: string) => nodes.filter((node) => node.type === type).map(({ value, url }) => value ?? url)
-  expect(['code', 'inlineCode', 'html', 'link'].map(valuesOf)).toEqual([[code], ['<div>'], ['<br>'], ['https://example.org']])
+  expect(['code', 'inlineCode', 'html', 'link'].map(valuesOf)).toEqual([[code], ['<div>'], [], ['https://example.org']])
 })
 
-it('links to a file that is included, and names one that is not', () => {
+it('links to a file that is included, and names one that is not', async () => {
   const content = { attachments: [{ kind: 'image', name: 'loaf.png', alt: 'A loaf' }] }
-  expect(write(content, {}, () => 'files/a b.png')).toContain('![A loaf](<files/a%20b.png>)')
-  expect(write(content)).toContain('loaf.png (file not included)')
+  expect(await write(content, {}, () => 'files/a b.png')).toContain('![A loaf](files/a%20b.png)')
+  expect(await write(content)).toContain('loaf.png (file not included)')
 })
 
-it('says that a copy is incomplete', () => {
-  expect(write({}, { truncated: true })).toContain('This copy is incomplete')
+it('says that a copy is incomplete', async () => {
+  expect(await write({}, { truncated: true })).toContain('This copy is incomplete')
 })
 
 const marks = [
@@ -138,9 +144,9 @@ const hostile = fc.string({
 
 it('keeps any title as text', async () => {
   await fc.assert(
-    fc.property(hostile, (text) => {
+    fc.asyncProperty(hostile, async (text) => {
       const title = `A${text}Z`
-      expect(treeOf(write({ title })).children[0]).toMatchObject({
+      expect(treeOf(await write({ title })).children[0]).toMatchObject({
         type: 'heading',
         children: [{ type: 'text', value: title.replace(/\s+/g, ' ') }],
       })
@@ -152,10 +158,10 @@ it('keeps any title as text', async () => {
 it('lets no text add a heading to the file or close its quotation', async () => {
   const kinds = ['prose', 'code', 'reasoning', 'tool-result', 'artifact']
   await fc.assert(
-    fc.property(hostile, hostile, (one, other) => {
+    fc.asyncProperty(hostile, hostile, async (one, other) => {
       const units = kinds.map((kind) => unit('assistant', other, { kind, code: other, name: one, first: false }))
       const thread = [reply('a', `Bo${one}`, one + other, { passage: { unit: 0, text: other }, warning: one })]
-      const tree = treeOf(write({ title: one, comment: other, units: [unit('assistant', one), ...units] }, { thread }))
+      const tree = treeOf(await write({ title: one, comment: other, units: [unit('assistant', one), ...units] }, { thread }))
       expect(tree.children.flatMap((node) => (node.type === 'heading' ? node.depth : []))).toEqual([1, 2, 3, 2, 3])
       expect(nodesIn(tree).filter(({ type, value }) => type === 'html' && value.includes('</blockquote'))).toEqual([])
     }),
@@ -163,6 +169,17 @@ it('lets no text add a heading to the file or close its quotation', async () => 
   )
 })
 
-it('says that someone else’s post may lack replies', () => {
-  expect([true, false].map((own) => write({ comment: 'Hello' }, { own }).includes('lacks any replies'))).toEqual([false, true])
+it('says that someone else’s post may lack replies', async () => {
+  const files = await Promise.all([true, false].map((own) => write({ comment: 'Hello' }, { own })))
+  expect(files.map((file) => file.includes('lacks any replies'))).toEqual([false, true])
+})
+
+it.each([
+  '$<img src=//example.org/a>$',
+  '![a](https://example.org/a.png)',
+  '$![a](//example.org/a)$',
+  '$$\n<script>a</script>\n$$',
+])('writes no HTML and no picture for the reply %j', async (text) => {
+  const types = nodesIn(treeOf(await write({}, { thread: [reply('a', 'Bo', text)] }))).map(({ type }) => type)
+  expect(types.filter((type) => ['html', 'image'].includes(type))).toEqual([])
 })

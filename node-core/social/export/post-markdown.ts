@@ -1,6 +1,6 @@
 /**
- * Writes a post and its thread as Markdown. Pure.
- * Invariant: what someone wrote is either escaped within a line, or inside a quotation that it cannot close. So no text can pass
+ * Writes a post and its thread as Markdown.
+ * Invariant: what someone wrote is either text within a line, or inside a quotation that it cannot close. So no text can pass
  * for a heading of the file, or for another person's reply.
  */
 
@@ -9,9 +9,22 @@ import { assistantName } from '../../contract/library/assistant-name.ts'
 import { headingLine, isPartHeading } from '../../contract/social/parts.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
-import { closeOpenFence, details, fenced, formatTime, inline } from '../../library/export/index.ts'
-import { outsideCode, withoutOuterFences } from '../../text/markdown-fences.ts'
-import { inlineTags, spansIn } from '../../text/markdown-spans.ts'
+import { formatTime } from '../../library/export/index.ts'
+import { markdownFile } from '../../render/markdown-file.ts'
+import { withoutOuterFences } from '../../text/markdown-fences.ts'
+import {
+  type Block,
+  codeBlock,
+  details,
+  fileLink,
+  heading,
+  italic,
+  paragraph,
+  picture,
+  quotation,
+  strong,
+  written,
+} from '../../text/markdown-nodes.ts'
 import { quotableText } from '../../text/passages.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
 import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
@@ -19,163 +32,139 @@ import type { ExportedPost } from '../feed/index.ts'
 
 /** The path of an attachment's file from the Markdown file, or undefined if the file is not included. */
 type PathOf = (attachment: number) => string | undefined
-/** `source` is Markdown that someone wrote. `written` was made here, and holds people's text only in a code block or escaped. */
-type Piece = { source: string } | { written: string }
 
 const TITLE_LENGTH = 80
-const tagStart = new RegExp(String.raw`(?<!\\)<(?!/?(?:br|${inlineTags}) ?/?>)(?=[!?/]|[a-z][a-z\d-]*(?:[\s/>]|$))`, 'gi')
 
 export const titleOf = ({ content: { title, comment = '' }, author }: ExportedPost): string =>
   title?.trim() || plainLine(comment, TITLE_LENGTH) || `Post by ${author.name}`
-export const nameOf = ({ name, handle }: Person): string => inline(`${name} (@${handle})`)
-export const linkTo = (label: string, path: string): string =>
-  `[${inline(label)}](<${path.split('/').map(encodeURIComponent).join('/')}>)`
+export const nameOf = ({ name, handle }: Person): string => `${name} (@${handle})`
+const quoted = (markdown: string): Block => quotation([written(markdown)])
 
-/** Makes HTML show as text, as it does in the app. Code and formulas stay as they are. */
-function escapeTags(markdown: string): string {
-  const escaped = outsideCode(markdown, (prose) => {
-    let [result, from] = ['', 0]
-    for (const { start, end } of spansIn(prose)) {
-      result += prose.slice(from, start).replace(tagStart, '&lt;') + prose.slice(start, end)
-      from = end
-    }
-    return result + prose.slice(from).replace(tagStart, '&lt;')
-  })
-  // Crafted text can look like code here and like HTML to a viewer, so this tag is escaped wherever it is.
-  return escaped.replaceAll(/<(?=\/blockquote)/gi, '&lt;')
-}
-
-const quoteLines = (text: string): string =>
-  text
-    .split(/\r\n|[\n\r\u0085\u2028\u2029]/)
-    .map((line) => (line === '' ? '>' : `> ${line}`))
-    .join('\n')
-const withoutBlankEnds = (text: string): string => text.replace(/^[\r\n]+/, '').trimEnd()
-const quoted = (source: string): string => quoteLines(escapeTags(withoutBlankEnds(source)))
-
-/** Each written piece has a quotation of its own, so that nothing before it can change how its code block is read. */
-function quotedPieces(pieces: readonly Piece[]): string[] {
-  const runs: Piece[] = []
-  for (const piece of pieces) {
-    const last = runs.at(-1)
-    if (last && 'source' in last && 'source' in piece) last.source += `\n\n${piece.source}`
-    else runs.push({ ...piece })
-  }
-  return runs.map((run) => ('source' in run ? quoted(run.source) : quoteLines(run.written)))
-}
-
-function attachmentLine({ content }: ExportedPost, index: number, pathOf: PathOf): string {
+function attachmentLine({ content }: ExportedPost, index: number, pathOf: PathOf): Block {
   const { name, alt, kind } = content.attachments[index] ?? {}
   const path = pathOf(index)
   const label = name || 'File'
-  if (!path) return `*${inline(label)} (file not included)*`
-  return kind === 'image' ? `!${linkTo(alt || label, path)}` : linkTo(label, path)
+  if (!path) return italic(`${label} (file not included)`)
+  return paragraph(kind === 'image' ? picture(alt || label, path) : fileLink(label, path))
 }
 
-function piecesOf(unit: PostUnit, attachment: (index: number) => string): Piece[] {
+function blocksOf(unit: PostUnit, attachment: (index: number) => Block): Block[] {
   const { kind, text, code, name = '', language = '' } = unit
-  const source = closeOpenFence(withoutBlankEnds(withoutOuterFences(unit)))
+  const prose = written(withoutOuterFences(unit))
   switch (kind) {
     case 'attachment':
-      return [{ written: attachment(unit.attachment ?? -1) }]
+      return [attachment(unit.attachment ?? -1)]
     case 'code':
-      return [code === undefined ? { source } : { written: fenced(code, language) }]
+      return [code === undefined ? prose : codeBlock(code, language)]
     case 'reasoning':
-      return [{ written: details('Reasoning', escapeTags(source)) }]
+      return details('Reasoning', [prose])
     case 'tool-call':
-      return [{ written: details(`Tool call: ${name}`, fenced(quotableText(unit), '')) }]
+      return details(`Tool call: ${name}`, [codeBlock(quotableText(unit))])
     case 'tool-result':
-      return [{ written: details(unit.error ? 'Tool error' : 'Tool result', fenced(text, '')) }]
+      return details(unit.error ? 'Tool error' : 'Tool result', [codeBlock(text)])
     case 'artifact':
-      return [
-        { written: `**${inline(unit.title || name || 'Document')}**` },
-        language === 'markdown' ? { source } : { written: fenced(text, language) },
-      ]
+      return [paragraph(strong(unit.title || name || 'Document')), language === 'markdown' ? prose : codeBlock(text, language)]
     default:
-      return [{ source }]
+      return [prose]
   }
+}
+
+/** Makes one text of a turn's adjacent units, so that links and footnotes find their definitions. */
+function joined(blocks: readonly Block[]): Block[] {
+  const runs: Block[] = []
+  for (const block of blocks) {
+    const last = runs.at(-1)
+    if (last?.type === 'written' && block.type === 'written') last.pieces = [...last.pieces, ...block.pieces]
+    else runs.push(block)
+  }
+  return runs
 }
 
 function speakerOf({ author, content }: ExportedPost, unit: PostUnit): string {
   if (isSummaryUnit(unit)) return 'Summary'
   if (unit.role === 'system') return 'System'
-  if (unit.role === 'user' && !unit.step && unit.kind !== 'tool-result') return inline(author.name)
+  if (unit.role === 'user' && !unit.step && unit.kind !== 'tool-result') return author.name
   // Each part names its own assistant.
   const model = unit.model ?? (content.units.some(isPartHeading) ? undefined : content.model)
   if (!model) return 'Assistant'
-  return inline(assistantName(model) === model ? model : `${assistantName(model)} (${model})`)
+  return assistantName(model) === model ? model : `${assistantName(model)} (${model})`
 }
 
-function conversation(post: ExportedPost, attachment: (index: number) => string): string[] {
-  const turns: { speaker: string; part?: string; pieces: Piece[] }[] = []
+function conversation(post: ExportedPost, attachment: (index: number) => Block): Block[][] {
+  const turns: { speaker: string; part?: string; blocks: Block[] }[] = []
   let speaker = ''
   for (const [index, unit] of post.content.units.entries()) {
     if (isPartHeading(unit)) {
-      turns.push({ speaker: '', part: inline(headingLine(unit)), pieces: [] })
+      turns.push({ speaker: '', part: headingLine(unit), blocks: [] })
       continue
     }
     const startsMessage = unit.first || unit.role !== post.content.units[index - 1]?.role
     // A tool's results and a sub-agent's steps belong to the assistant's turn.
     const isWithinTurn = index > 0 && (unit.step || unit.role === 'tool' || unit.kind === 'tool-result')
     if (startsMessage && !isWithinTurn) speaker = speakerOf(post, unit)
-    if (turns.at(-1)?.speaker !== speaker) turns.push({ speaker, pieces: [] })
-    turns.at(-1)?.pieces.push(...piecesOf(unit, attachment))
+    if (turns.at(-1)?.speaker !== speaker) turns.push({ speaker, blocks: [] })
+    turns.at(-1)?.blocks.push(...blocksOf(unit, attachment))
   }
-  return turns.flatMap((turn) => (turn.part ? `## Part ${turn.part}` : [`### ${turn.speaker}`, ...quotedPieces(turn.pieces)]))
+  return turns.map((turn) =>
+    turn.part ? [heading(2, `Part ${turn.part}`)] : [heading(3, turn.speaker), quotation(joined(turn.blocks))],
+  )
 }
 
-function passageOf({ content }: ExportedPost, { passage }: Reply): string[] {
-  if (passage === null) return ['*It answers a passage that was changed or removed since.*']
+function passageOf({ content }: ExportedPost, { passage }: Reply): Block[] {
+  if (passage === null) return [italic('It answers a passage that was changed or removed since.')]
   if (!passage) return []
   const isCode = ['code', 'artifact', 'tool-call', 'tool-result'].includes(content.units[passage.unit]?.kind ?? '')
-  return ['*About this passage:*', isCode ? quoteLines(fenced(passage.text, '')) : quoted(passage.text), '*Reply:*']
+  return [italic('About this passage:'), isCode ? quotation([codeBlock(passage.text)]) : quoted(passage.text), italic('Reply:')]
 }
 
 const datesOf = (published: number, edited: number | undefined): string =>
   formatTime(published) + (edited ? ` · edited ${formatTime(edited)}` : '')
-const warningOf = (warning: string | undefined): string[] => (warning ? [`*Content warning: ${inline(warning)}*`] : [])
+const warningOf = (warning: string | undefined): Block[] => (warning ? [italic(`Content warning: ${warning}`)] : [])
 
-function replySection(post: ExportedPost, reply: Reply, byId: ReadonlyMap<string, Reply>): string[] {
+function replySection(post: ExportedPost, reply: Reply, byId: ReadonlyMap<string, Reply>): Block[] {
   const parent = reply.parent === null ? undefined : byId.get(reply.parent)
-  const answered = parent ? `${inline(parent.author.name)}, ${formatTime(parent.published)}` : 'a reply that is not here'
+  const answered = parent ? `${parent.author.name}, ${formatTime(parent.published)}` : 'a reply that is not here'
   return [
-    `### ${nameOf(reply.author)} · ${datesOf(reply.published, reply.edited)}`,
-    ...(reply.verified ? [] : ['*Only the post’s author vouches for this reply.*']),
-    ...(reply.parent === null ? [] : [`*In answer to ${answered}.*`]),
+    heading(3, `${nameOf(reply.author)} · ${datesOf(reply.published, reply.edited)}`),
+    ...(reply.verified ? [] : [italic('Only the post’s author vouches for this reply.')]),
+    ...(reply.parent === null ? [] : [italic(`In answer to ${answered}.`)]),
     ...warningOf(reply.warning),
     ...passageOf(post, reply),
     quoted(reply.text),
   ]
 }
 
-const section = (heading: string, blocks: readonly string[]): string[] => (blocks.length > 0 ? [`## ${heading}`, ...blocks] : [])
+const titled = (title: string, sections: readonly Block[][]): Block[][] =>
+  sections.length > 0 ? [[heading(2, title)], ...sections] : []
 
-export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefined): string {
+export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefined): AsyncGenerator<string> {
   const { author, circle, published, updated, content, quoteAuthor, thread } = post
   const { comment, quote, units, attachments, stepsNotShared } = content
-  const attachment = (index: number): string => attachmentLine(post, index, pathOf)
+  const attachment = (index: number): Block => attachmentLine(post, index, pathOf)
   const inUnits = new Set(units.map((unit) => unit.attachment))
   const byId = new Map(thread.map((reply) => [reply.id, reply]))
-  const written = (replies: readonly Reply[]): string[] => replies.flatMap((reply) => replySection(post, reply, byId))
-  const blocks = [
-    `# ${inline(titleOf(post))}`,
-    `Shared by ${nameOf(author)}${circle ? ` in ${inline(circle.name)}` : ''} · ${datesOf(published, updated)}`,
-    ...(post.truncated ? ['**This copy is incomplete: the rest of the post or its files could not be fetched.**'] : []),
+  const replies = (some: readonly Reply[]): Block[][] => some.map((reply) => replySection(post, reply, byId))
+  const turns = conversation(post, attachment)
+  const top = [
+    heading(1, titleOf(post)),
+    paragraph(`Shared by ${nameOf(author)}${circle ? ` in ${circle.name}` : ''} · ${datesOf(published, updated)}`),
+    ...(post.truncated
+      ? [paragraph(strong('This copy is incomplete: the rest of the post or its files could not be fetched.'))]
+      : []),
     ...warningOf(content.warning),
     ...(comment ? [quoted(comment)] : []),
     ...(quote && quoteAuthor
-      ? [`*Quoting ${nameOf(quoteAuthor)}${post.quoteVerified === false ? ', unverified' : ''}:*`, quoted(quote.text)]
+      ? [italic(`Quoting ${nameOf(quoteAuthor)}${post.quoteVerified === false ? ', unverified' : ''}:`), quoted(quote.text)]
       : []),
     ...[...attachments.keys()].filter((index) => !inUnits.has(index)).map(attachment),
-    ...section('Outcome', written(thread.filter(({ outcome }) => outcome))),
-    ...(units[0] && isPartHeading(units[0])
-      ? conversation(post, attachment)
-      : section('Conversation', conversation(post, attachment))),
-    ...(stepsNotShared ? [`*Steps that the author did not share: ${stepsNotShared}.*`] : []),
-    ...section('Replies', written(thread)),
-    ...(post.own
-      ? []
-      : ['*This file lacks any replies that had not reached this computer, for example while the author was offline.*']),
   ]
-  return `${blocks.join('\n\n')}\n`
+  const mayLack = 'This file lacks any replies that had not reached this computer, for example while the author was offline.'
+  return markdownFile([
+    top,
+    ...titled('Outcome', replies(thread.filter(({ outcome }) => outcome))),
+    ...(units[0] && isPartHeading(units[0]) ? turns : titled('Conversation', turns)),
+    stepsNotShared ? [italic(`Steps that the author did not share: ${stepsNotShared}.`)] : [],
+    ...titled('Replies', replies(thread)),
+    post.own ? [] : [italic(mayLack)],
+  ])
 }

@@ -1,14 +1,17 @@
 /** Exports one post or a circle's posts. The export of a whole account uses `postFiles` too. */
 import { Readable } from 'node:stream'
+import type { Paragraph } from 'mdast'
 import type { ArchiveEntry } from '../../base/exporter.ts'
 import { describeLeftOut, type LeftOut, type postExports } from '../../contract/api/social/post-exports.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { archiveOf, dateOf, fileNameOf, inline, readableText, safeTitle } from '../../library/export/index.ts'
+import { archiveOf, dateOf, fileNameOf, readableText, safeTitle } from '../../library/export/index.ts'
 import type { Clock } from '../../ports/clock.ts'
+import { markdownFile } from '../../render/markdown-file.ts'
+import { bullets, fileLink, heading, paragraph } from '../../text/markdown-nodes.ts'
 import type { ExportedPost, PostChoice, PostExports } from '../feed/index.ts'
-import { linkTo, nameOf, postMarkdown, titleOf } from './post-markdown.ts'
+import { nameOf, postMarkdown, titleOf } from './post-markdown.ts'
 
 interface Layout {
   /** The heading of the list of posts. */
@@ -24,12 +27,11 @@ interface Layout {
 
 const noneLeftOut = (): LeftOut => ({ forbidden: 0, limited: 0, expired: 0, blocked: 0 })
 const markdownName = (post: ExportedPost): string => `${fileNameOf(post.id, titleOf(post), post.published)}.md`
-const markdownBytes = (markdown: string): AsyncIterable<Uint8Array> => readableText([markdown])
 
 /** Each post's files, and then `README.md`, which lists the posts and counts those that were left out. */
 export async function* postFiles(posts: AsyncIterable<PostChoice>, layout: Layout): AsyncGenerator<ArchiveEntry> {
   const { folder, time } = layout
-  const listed: string[] = []
+  const listed: Paragraph[] = []
   const leftOut = noneLeftOut()
   for await (const choice of posts) {
     if ('leftOut' in choice) {
@@ -42,25 +44,25 @@ export async function* postFiles(posts: AsyncIterable<PostChoice>, layout: Layou
       return `${layout.attachments}${post.id}-${n}${extension}`
     })
     const name = markdownName(post)
-    yield { path: folder + name, time, compress: true, content: markdownBytes(postMarkdown(post, (n) => paths[n])) }
+    yield { path: folder + name, time, compress: true, content: readableText(postMarkdown(post, (n) => paths[n])) }
     if (layout.withJson) {
       const content = Readable.from([Buffer.from(JSON.stringify(post, undefined, 2))])
       yield { path: `${folder}${post.id}.json`, time, compress: true, content }
     }
     for (const [n, bytes] of files.entries())
       yield { path: folder + paths[n], time, compress: false, content: Readable.from([bytes]) }
-    const facts = [dateOf(post.published), linkTo(titleOf(post), name), nameOf(post.author), post.truncated && 'incomplete']
-    listed.push(`- ${facts.filter(Boolean).join(' · ')}`)
+    const after = ` · ${nameOf(post.author)}${post.truncated ? ' · incomplete' : ''}`
+    listed.push(paragraph(`${dateOf(post.published) ?? 'undated'} · `, fileLink(titleOf(post), name), after))
   }
-  const omitted = describeLeftOut(leftOut).map((line) => `- ${line}`)
+  const omitted = describeLeftOut(leftOut).map((line) => paragraph(line))
   const readme = [
-    `# ${inline(layout.title)}`,
-    `Exported from VIVIM on ${dateOf(time)}. These files are not encrypted.`,
-    ...(omitted.length > 0 ? ['## Left out', omitted.join('\n')] : []),
-    `## Posts (${listed.length})`,
-    listed.join('\n'),
+    heading(1, layout.title),
+    paragraph(`Exported from VIVIM on ${dateOf(time)}. These files are not encrypted.`),
+    ...(omitted.length > 0 ? [heading(2, 'Left out'), bullets(omitted)] : []),
+    heading(2, `Posts (${listed.length})`),
+    ...(listed.length > 0 ? [bullets(listed)] : []),
   ]
-  yield { path: `${folder}README.md`, time, compress: true, content: markdownBytes(`${readme.join('\n\n').trimEnd()}\n`) }
+  yield { path: `${folder}README.md`, time, compress: true, content: readableText(markdownFile([readme])) }
 }
 
 export function postExportHandlers(
@@ -79,7 +81,7 @@ export function postExportHandlers(
       return {
         mediaType: 'text/markdown; charset=utf-8',
         filename: markdownName(post),
-        open: () => markdownBytes(postMarkdown(post)),
+        open: () => readableText(postMarkdown(post)),
       }
     },
     async 'export.circle'({ circle }, call) {

@@ -4,7 +4,7 @@ const longest = 80
 /** Converts a title to a portable file name. The start of `id` tells equal titles apart. */
 export function fileName(title: string, ending: string, id?: string): string {
   const name = title
-    .replace(/[\p{Cc}\p{Cf}<>:"/\\|?*]+/gu, ' ')
+    .replace(/[\p{Cc}\p{Cf}<>:"/\\|?*#^[\]]+/gu, ' ')
     .replace(/\s+/g, ' ')
     .trim()
     .slice(0, longest)

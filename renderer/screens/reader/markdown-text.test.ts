@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
 import { fileName } from '../../components/format/file-name.ts'
 import type { Unit } from '../../queries/library/units.ts'
-import { documentOf, markdownOf, type SelectedUnit } from './markdown-text.ts'
+import { documentOf, markdownOf, type SelectedUnit, sourceOf } from './markdown-text.ts'
 
 const chosen = (message: string, number: number, text: string, index: number, more: Partial<Unit> = {}): SelectedUnit => ({
   index,
@@ -24,7 +24,7 @@ describe('selected parts of messages, copied as Markdown', () => {
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))
         const whole = texts.join('').replace(/[\r\n]+$/, '')
-        expect(markdownOf([...all].reverse())).toBe(`${whole}\n`)
+        expect(sourceOf([...all].reverse())).toBe(`${whole}\n`)
       }),
     )
   })
@@ -56,5 +56,9 @@ it('derives a file name from a conversation title, without characters such as / 
 })
 
 it('keeps a title as text in a copied document', () => {
-  expect(documentOf('![a](https://example.org/a.png)\n<b>', [], () => '')).toBe('# ![a\\](https://example.org/a.png) \\<b\\>\n')
+  expect(documentOf('![a](https://example.org/a.png)\n<b>', [], () => '')).toBe('# !\\[a]\\(https\\://example.org/a.png) \\<b>\n')
+})
+
+it('copies formulas with dollar signs, and tags as text', () => {
+  expect(markdownOf([chosen('a', 0, 'In <module>, \\(x^2\\) grows.', 0)])).toBe('In \\<module>, $x^2$ grows.\n')
 })

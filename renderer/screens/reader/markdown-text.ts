@@ -1,7 +1,9 @@
-/** Converts units to Markdown, preserving the original source where it exists. */
+/** Converts units to Markdown for the clipboard and for a file. */
 
 import { withoutMarkers } from '../../../node-core/contract/library/inline-markers.ts'
-import { escapeMarkdown } from '../../../node-core/contract/social/post-messages.ts'
+import { withoutOuterFences } from '../../../node-core/text/markdown-fences.ts'
+import { codeBlock, heading, paragraph, strong, type Written } from '../../../node-core/text/markdown-nodes.ts'
+import { writeMarkdown } from '../../../node-core/view/markdown/write.ts'
 import type { Unit } from '../../queries/library/units.ts'
 import { numberOf } from './transcript/rows.ts'
 
@@ -11,8 +13,11 @@ export interface SelectedUnit {
   readonly index: number
 }
 
-/** Joins units in order. Adjacent units of one part are concatenated; others get a blank line between them. */
-export function markdownOf(chosen: readonly SelectedUnit[]): string {
+/** The parser takes a text of up to this many characters at once, and a longer one unit by unit. */
+export const PIECE = 20_000
+
+/** Joins the units' sources in order. Adjacent units of one part are concatenated; others get a blank line between them. */
+export function sourceOf(chosen: readonly SelectedUnit[]): string {
   let out = ''
   let before: SelectedUnit | undefined
   for (const one of [...chosen].sort((a, b) => a.index - b.index)) {
@@ -23,21 +28,27 @@ export function markdownOf(chosen: readonly SelectedUnit[]): string {
   return `${trimEnd(out)}\n`
 }
 
-/** A title is plain text, so Markdown characters in it are escaped. */
-export const titleLine = (title: string): string => `# ${escapeMarkdown(title.replace(/\s+/g, ' '))}`
+/** One piece if the text is short, so that nested code blocks stay whole. */
+export function piecesOf(chosen: readonly SelectedUnit[]): string[] {
+  const whole = sourceOf(chosen)
+  if (whole.length <= PIECE) return [whole]
+  return chosen.toSorted((a, b) => a.index - b.index).map(({ unit }) => withoutOuterFences({ ...unit, text: textOf(unit) }))
+}
+
+const writtenOf = (chosen: readonly SelectedUnit[]): Written => ({ type: 'written', pieces: piecesOf(chosen) })
+
+export const markdownOf = (chosen: readonly SelectedUnit[]): string => writeMarkdown([writtenOf(chosen)])
 
 /** A standalone document with a title and speaker labels. */
 export function documentOf(title: string, chosen: readonly SelectedUnit[], speaker: (unit: Unit) => string): string {
-  const sorted = [...chosen].sort((a, b) => a.index - b.index)
-  const parts = [titleLine(title)]
-  for (let at = 0; at < sorted.length;) {
-    const first = sorted[at] as SelectedUnit
-    let end = at
-    while (sorted[end]?.unit.message === first.unit.message) end++
-    parts.push(`**${speaker(first.unit)}**`, trimEnd(markdownOf(sorted.slice(at, end))))
-    at = end
-  }
-  return `${parts.join('\n\n')}\n`
+  const messages = Map.groupBy(
+    chosen.toSorted((a, b) => a.index - b.index),
+    ({ unit }) => unit.message,
+  )
+  const blocks = [...messages.values()].flatMap((units) =>
+    units[0] ? [paragraph(strong(speaker(units[0].unit))), writtenOf(units)] : [],
+  )
+  return writeMarkdown([heading(1, title), ...blocks])
 }
 
 const trimEnd = (text: string): string => text.replace(/[\r\n]+$/, '')
@@ -54,9 +65,4 @@ function textOf(unit: Unit): string {
   return unit.name ? `[${unit.name}]` : ''
 }
 
-/** Wraps text in a fence longer than any it contains. */
-function fenced(text: string, language = ''): string {
-  const longest = Math.max(2, ...[...text.matchAll(/`{3,}/g)].map(([run]) => run.length))
-  const fence = '`'.repeat(longest + 1)
-  return `${fence}${language}\n${text.replace(/\n$/, '')}\n${fence}\n`
-}
+const fenced = (text: string, language = ''): string => writeMarkdown([codeBlock(text, language)])

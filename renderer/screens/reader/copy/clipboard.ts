@@ -1,5 +1,7 @@
 /** Copies content in two forms: a mail program pastes the HTML, and an editor the Markdown. */
-import { markdownOf, type SelectedUnit } from '../markdown-text.ts'
+import { type Block, written } from '../../../../node-core/text/markdown-nodes.ts'
+import { writeMarkdown } from '../../../../node-core/view/markdown/write.ts'
+import { PIECE, piecesOf, type SelectedUnit } from '../markdown-text.ts'
 import { htmlOf } from './html.ts'
 
 export interface RichText {
@@ -7,27 +9,25 @@ export interface RichText {
   readonly html: string
 }
 
-/** Markdown is parsed in pieces of about this many characters, and the page responds between them. */
-const PIECE = 20_000
-
-export async function richTextOf(blocks: readonly string[]): Promise<RichText> {
+/** The page responds between the pieces of a long text. */
+export async function richTextOf(blocks: readonly Block[]): Promise<RichText> {
+  const footnotes = { count: 0 }
+  const texts: string[] = []
   let [html, parsed] = ['', 0]
   for (const block of blocks) {
     if (parsed > PIECE) {
       await new Promise((resolve) => setTimeout(resolve))
       parsed = 0
     }
-    html += htmlOf(block)
-    parsed += block.length
+    const markdown = writeMarkdown([block], footnotes)
+    if (markdown) texts.push(markdown)
+    html += htmlOf(block.type === 'written' ? block.pieces.join('\n\n') : markdown)
+    parsed += markdown.length
   }
-  return { markdown: `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`, html }
+  return { markdown: texts.join('\n'), html }
 }
 
-/** One block, so that links find their definitions. A long text gives one block for each unit. */
-export function blocksOf(units: readonly SelectedUnit[]): string[] {
-  const whole = markdownOf(units)
-  return whole.length <= PIECE ? [whole] : units.toSorted((a, b) => a.index - b.index).map((one) => markdownOf([one]))
-}
+export const blocksOf = (units: readonly SelectedUnit[]): Block[] => piecesOf(units).map((piece) => written(piece))
 
 /** Returns whether it worked, and rejects if `content` does. Safari allows the write only if it begins during the user's action. */
 export async function copyRich(content: Promise<RichText>): Promise<boolean> {

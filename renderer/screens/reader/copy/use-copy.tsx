@@ -1,5 +1,6 @@
 import { type ReactNode, useState } from 'react'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { type Block, heading, paragraph, strong } from '../../../../node-core/text/markdown-nodes.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { errorText } from '../../../components/errors.ts'
@@ -8,7 +9,7 @@ import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { UnitPath } from '../../../queries/library/units.ts'
 import { useAnnounce } from '../announce.tsx'
-import { type SelectedUnit, titleLine } from '../markdown-text.ts'
+import type { SelectedUnit } from '../markdown-text.ts'
 import { useSpeaker } from '../transcript/speaker.ts'
 import { blocksOf, copyRich, richTextOf } from './clipboard.ts'
 import { readSaid } from './said.ts'
@@ -32,19 +33,19 @@ export function useCopy(conversation: Conversation, path: UnitPath, shown: (one:
   const title = useTitle(conversation.id, conversation.title)
   const [isTooLong, setTooLong] = useState(false)
   const failed = (error: unknown): void => announce(errorText(error, text))
-  const copy = (blocks: Promise<string[]>, confirmation: string): void =>
+  const copy = (blocks: Promise<Block[]>, confirmation: string): void =>
     void copyRich(blocks.then(richTextOf)).then(
       (done) => announce(done ? confirmation : text('app.copy.refused')),
       (error: unknown) => (isVivimError(error, 'too-large') ? setTooLong(true) : failed(error)),
     )
 
-  async function allBlocks(): Promise<string[]> {
+  async function allBlocks(): Promise<Block[]> {
     const said = await readSaid(client.call, path, 0)
-    const blocks = [titleLine(title)]
+    const blocks: Block[] = [heading(1, title)]
     let last: string | undefined
     for (const [head, units] of Map.groupBy(said, (one) => one.head)) {
       const name = speaker(head)
-      if (name !== last) blocks.push(`**${name}**`)
+      if (name !== last) blocks.push(paragraph(strong(name)))
       last = name
       blocks.push(...blocksOf(units.map(shown)))
     }

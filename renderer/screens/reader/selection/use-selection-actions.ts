@@ -10,7 +10,7 @@ import type { RowActions } from '../actions.ts'
 import { useAnnounce } from '../announce.tsx'
 import { htmlOf } from '../copy/html.ts'
 import type { Copying } from '../copy/use-copy.tsx'
-import { documentOf, markdownOf, type SelectedUnit } from '../markdown-text.ts'
+import { documentOf, markdownOf, type SelectedUnit, sourceOf } from '../markdown-text.ts'
 import { isEditable } from '../transcript/edits.ts'
 import { useSpeaker } from '../transcript/speaker.ts'
 import { targetOf } from './selection.ts'
@@ -55,9 +55,9 @@ export function useSelectionActions(options: {
       const some = chosen.length > 0 ? chosen : here ? [here] : []
       if (some.length === 0) return
       event.preventDefault()
-      const markdown = markdownOf(some.map(shown))
-      event.clipboardData.setData('text/plain', markdown)
-      event.clipboardData.setData('text/html', htmlOf(markdown))
+      const units = some.map(shown)
+      event.clipboardData.setData('text/plain', markdownOf(units))
+      event.clipboardData.setData('text/html', htmlOf(sourceOf(units)))
       announce(text('reader.copied'))
     },
   }
