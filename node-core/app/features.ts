@@ -153,16 +153,20 @@ export const features = socialFeatures
   })
   .add('export', {
     hosted: ['export'],
-    async create({ accountOf, clock }, { library: { library, damage, projects }, blobs, people, circles, sharing, feed, hooks }) {
+    async create(
+      { accountOf, clock },
+      { library: { library, damage, projects }, blobs, people, circles, sharing, feed, links, hooks },
+    ) {
       const { exportHandlers } = await import('../library/export/export.ts')
       const { socialExport } = await import('../social/export/export.ts')
       const { postExportHandlers } = await import('../social/export/posts.ts')
+      const readGuests = (await import('../social/export/guests.ts')).guestReader(links.handlers)
       const circleName = async (account: Did, circle: string) => (await circles.roster(account, circle))?.name
-      const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed.exports)
+      const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed.exports, readGuests)
       const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
       return {
         handlers: {
-          ...postExportHandlers(feed.exports, circleName, clock),
+          ...postExportHandlers(feed.exports, circleName, clock, readGuests),
           ...exportHandlers({
             library,
             accountOf,

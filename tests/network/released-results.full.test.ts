@@ -108,6 +108,25 @@ it.for(['zlib', 'none'])(
   },
 )
 
+it('collects after the upgrade a reply that 0.10.0 has skipped', async (context) => {
+  await requires(context, 'release')
+  await using host = await linkHost()
+  await using old = await releasedMachine({}, releases['0.10.0'])
+  const before = await userOn(old, 'ada')
+  const { id: share } = await before.call('shares.create', { comment: 'Leeks', policy: { link: true } })
+  await host.commentOnPage((await before.call('web-links.upload', { share, host: host.url })).link, 'Kim', 'When?')
+  await before.call('web-links.check', { share })
+  expect((await before.call('web-links.replies', { share })).items).toEqual([])
+  await before.stop()
+  const machine = await newMachine()
+  rmSync(machine.data, { recursive: true })
+  cpSync(old.data, machine.data, { recursive: true })
+  await using after = await userOn(machine, 'ada')
+  await expect
+    .poll(async () => (await after.call('web-links.replies', { share })).items, { timeout: 60_000 })
+    .toMatchObject([{ name: 'Kim', text: 'When?' }])
+})
+
 it('adds nothing to a share of 0.7.0 until an edit was previewed', async (context) => {
   await requires(context, 'release')
   await using old = await releasedMachine({}, releases['0.7.0'])

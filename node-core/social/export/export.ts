@@ -12,6 +12,7 @@ import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import { ignoreCorrupt } from '../../library/export/index.ts'
 import type { PostExports } from '../feed/index.ts'
+import type { ReadGuests } from './guests.ts'
 import { postFiles } from './posts.ts'
 
 type SocialHandlers = Handlers<typeof people & typeof circles & typeof shares>
@@ -29,7 +30,7 @@ async function all<T>(
   return items
 }
 
-export const socialExport = (api: SocialHandlers, posts: PostExports) =>
+export const socialExport = (api: SocialHandlers, posts: PostExports, readGuests: ReadGuests) =>
   async function* ({ account, scope }: ScopedCall, time: number, signal: AbortSignal): AsyncGenerator<ArchiveEntry> {
     const call = { account, signal, caller: 'session', capabilities: ['read'], scope } as const
     const file = (path: string, content: string | Uint8Array): ArchiveEntry => ({
@@ -58,13 +59,15 @@ export const socialExport = (api: SocialHandlers, posts: PostExports) =>
       if (!found) continue
       // A secret link contains its key.
       const { link: _, ...share } = decoded(found)
-      yield json(`shares/${id}`, share)
+      // A revoked share has no post, but still has these replies.
+      yield json(`shares/${id}`, { ...share, guestThread: await readGuests(call, id) })
     }
     yield* postFiles(posts.list(call), {
       title: 'Your posts, and private posts shared with you',
       folder: 'social/posts/',
       attachments: '',
       withJson: true,
+      guestsOf: (post) => readGuests(call, post),
       time,
     })
     yield json('responses', await posts.responses(call))

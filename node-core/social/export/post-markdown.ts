@@ -29,6 +29,7 @@ import { quotableText } from '../../text/passages.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
 import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
 import type { ExportedPost } from '../feed/index.ts'
+import type { GuestThread } from './guests.ts'
 
 /** The path of an attachment's file from the Markdown file, or undefined if the file is not included. */
 type PathOf = (attachment: number) => string | undefined
@@ -134,10 +135,20 @@ function replySection(post: ExportedPost, reply: Reply, byId: ReadonlyMap<string
   ]
 }
 
+function guestSections({ replies, unreadable }: GuestThread, author: Person): Block[][] {
+  const sections = replies.map(({ by, name, time, quote, text }) => [
+    heading(3, `${by === 'author' ? nameOf(author) : `Guest “${name}”`} · ${formatTime(time)}`),
+    ...(quote ? [italic('About this passage:'), quotation([paragraph(quote)]), italic('Reply:')] : []),
+    // A guest writes plain text.
+    quotation(text.split(/\n+/).map((line) => paragraph(line))),
+  ])
+  return unreadable > 0 ? [...sections, [italic(`Comments that could not be read: ${unreadable}.`)]] : sections
+}
+
 const titled = (title: string, sections: readonly Block[][]): Block[][] =>
   sections.length > 0 ? [[heading(2, title)], ...sections] : []
 
-export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefined): AsyncGenerator<string> {
+export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefined, guests?: GuestThread): AsyncGenerator<string> {
   const { author, circle, published, updated, content, quoteAuthor, thread } = post
   const { comment, quote, units, attachments, stepsNotShared } = content
   const attachment = (index: number): Block => attachmentLine(post, index, pathOf)
@@ -165,6 +176,7 @@ export function postMarkdown(post: ExportedPost, pathOf: PathOf = () => undefine
     ...(units[0] && isPartHeading(units[0]) ? turns : titled('Conversation', turns)),
     stepsNotShared ? [italic(`Steps that the author did not share: ${stepsNotShared}.`)] : [],
     ...titled('Replies', replies(thread)),
+    ...titled('Replies through the link', guests ? guestSections(guests, author) : []),
     post.own ? [] : [italic(mayLack)],
   ])
 }

@@ -11,6 +11,7 @@ import type { Clock } from '../../ports/clock.ts'
 import { markdownFile } from '../../render/markdown-file.ts'
 import { bullets, fileLink, heading, paragraph } from '../../text/markdown-nodes.ts'
 import type { ExportedPost, PostChoice, PostExports } from '../feed/index.ts'
+import type { GuestThread, ReadGuests } from './guests.ts'
 import { nameOf, postMarkdown, titleOf } from './post-markdown.ts'
 
 interface Layout {
@@ -22,6 +23,8 @@ interface Layout {
   attachments: string
   /** Adds each post as `ID.json`. */
   withJson: boolean
+  /** Only for the user's own export. */
+  guestsOf?(post: string): Promise<GuestThread | undefined>
   time: number
 }
 
@@ -44,7 +47,8 @@ export async function* postFiles(posts: AsyncIterable<PostChoice>, layout: Layou
       return `${layout.attachments}${post.id}-${n}${extension}`
     })
     const name = markdownName(post)
-    yield { path: folder + name, time, compress: true, content: readableText(postMarkdown(post, (n) => paths[n])) }
+    const guests = post.own ? await layout.guestsOf?.(post.id) : undefined
+    yield { path: folder + name, time, compress: true, content: readableText(postMarkdown(post, (n) => paths[n], guests)) }
     if (layout.withJson) {
       const content = Readable.from([Buffer.from(JSON.stringify(post, undefined, 2))])
       yield { path: `${folder}${post.id}.json`, time, compress: true, content }
@@ -69,6 +73,7 @@ export function postExportHandlers(
   posts: PostExports,
   circleName: (account: Did, circle: string) => Promise<string | undefined>,
   clock: Clock,
+  readGuests: ReadGuests,
 ): Handlers<typeof postExports> {
   async function requireCircle(account: Did, circle: string): Promise<string> {
     const name = await circleName(account, circle)
@@ -78,10 +83,11 @@ export function postExportHandlers(
   return {
     async 'export.post'({ post: id }, call) {
       const post = await posts.one(call, id)
+      const guests = post.own ? await readGuests(call, id) : undefined
       return {
         mediaType: 'text/markdown; charset=utf-8',
         filename: markdownName(post),
-        open: () => readableText(postMarkdown(post)),
+        open: () => readableText(postMarkdown(post, undefined, guests)),
       }
     },
     async 'export.circle'({ circle }, call) {
