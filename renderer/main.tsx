@@ -14,7 +14,8 @@ import { followKeyboard } from './app/on-screen-keyboard.ts'
 import { OwnFiles } from './app/own-files.ts'
 import { applyPreferences, loadPreferences } from './app/preferences.ts'
 import { browserName, takeSecret } from './app/session/location.ts'
-import { createSession, isErasing } from './app/session/session.ts'
+import { reloadBetweenSignIns } from './app/session/one-account.ts'
+import { createSession } from './app/session/session.ts'
 import type { StoredSession } from './app/session/session-key.ts'
 import { receiveShares } from './app/share-target.ts'
 import { mayStartAtFeed } from './app/shell/start-page.ts'
@@ -83,9 +84,10 @@ async function start(): Promise<void> {
   followPresses(now)
   const connection = createConnection(send, storeInIndexedDb<PairedDevice>(indexedDB, 'vivim-device', 'device'))
   const { device } = connection
+  const store = storeInIndexedDb<StoredSession>(indexedDB, 'vivim', 'session')
   const session = createSession({
     fetch: connection.fetch,
-    store: storeInIndexedDb<StoredSession>(indexedDB, 'vivim', 'session'),
+    store,
     device,
     pending: storeInIndexedDb<PendingPairing>(indexedDB, 'vivim-pairing', 'pairing'),
     name: browserName(navigator.userAgent),
@@ -129,26 +131,32 @@ async function start(): Promise<void> {
       keeper.change({ held: false })
     },
   })
+  reloadBetweenSignIns(session, {
+    erase(why) {
+      // Reset first, so a reload does not mistake the removal for eviction.
+      keeper.change({ held: false, signedOut: why })
+      return Promise.allSettled([offline.remove(why === 'revoked' || why === 'forgotten'), install.endPush()])
+    },
+    canReload: async () =>
+      !(await store.load()) &&
+      !(await device.load()) &&
+      (await send('/', { cache: 'no-store' }).catch(() => undefined))?.ok === true,
+    reload() {
+      root.unmount()
+      location.reload()
+    },
+  })
   session.subscribe(() => {
-    const { currentState } = session
-    if (currentState.state === 'signed-in') {
-      if (keeper.current.signedOut) keeper.change({ signedOut: undefined })
-      // Requests wait while this opens, and only a paired browser has anything to open.
-      if (connection.state.device) void offline.open(session.device).then(async () => (await offline.layer())?.retry())
-      if (session.device)
-        import('./connection/peer-addresses.ts')
-          .then(({ learnPeerAddresses }) => learnPeerAddresses(base.call, connection))
-          .catch(() => {})
-      // Signed in by link without a device key, so stop reporting the cache as evicted.
-      if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
-    }
-    // Keep the cache if the sign-out reason may be temporary, such as a different node responding.
-    if (currentState.state !== 'signed-out' || !isErasing(currentState.why)) return
-    const { why } = currentState
-    // Reset first, so a reload does not mistake the removal for eviction.
-    keeper.change({ held: false, signedOut: why })
-    void offline.remove(why === 'revoked' || why === 'forgotten')
-    void install.endPush()
+    if (session.currentState.state !== 'signed-in') return
+    if (keeper.current.signedOut) keeper.change({ signedOut: undefined })
+    // Requests wait while this opens, and only a paired browser has anything to open.
+    if (connection.state.device) void offline.open(session.device).then(async () => (await offline.layer())?.retry())
+    if (session.device)
+      import('./connection/peer-addresses.ts')
+        .then(({ learnPeerAddresses }) => learnPeerAddresses(base.call, connection))
+        .catch(() => {})
+    // Signed in by link without a device key, so stop reporting the cache as evicted.
+    if (keeper.current.held) void device.load().then((kept) => kept ?? keeper.change({ held: false }))
   })
   for (const event of ['online', 'focus']) window.addEventListener(event, async () => (await offline.layer())?.retry())
   show({ session, client: offline.client, offline: { offline, install, connection } })

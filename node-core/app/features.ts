@@ -106,9 +106,9 @@ export const features = socialFeatures
   })
   .add('uploads', {
     hosted: ['uploads'],
-    async create(context, { imports: { jobs }, tokens, outbound }) {
+    async create(context, { library: { library }, imports: { jobs }, tokens, outbound }) {
       const { createUploads } = await import('../library/capture/uploads.ts')
-      return createUploads(context, { jobs, tokensOf: tokens.list, web: outbound.createClient(() => {}) })
+      return createUploads(context, { library, jobs, tokensOf: tokens.list, web: outbound.createClient(() => {}) })
     },
   })
   .add('sources', {

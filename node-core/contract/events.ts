@@ -6,9 +6,8 @@ import { z } from 'zod'
 import { isTextUpdate } from '../text/update.ts'
 import { MAX_TAG_LENGTH, type Source } from './content.ts'
 import { didPattern } from './ids.ts'
+import { MAX_EDITABLE_LENGTH } from './library/unit-version.ts'
 
-/** Maximum length of an editable unit, in UTF-16 code units. Limited because every edit repeats the original text. */
-export const MAX_EDITABLE_LENGTH = 20_000
 const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'bytes')
 const bytes = (length: number) => anyBytes.refine((b) => b.length === length, `${length} bytes`)
 const entity = bytes(16)

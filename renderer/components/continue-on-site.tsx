@@ -10,6 +10,7 @@ import { useText } from '../app/language/language.tsx'
 import { Button } from './button.tsx'
 import { copyText } from './copy-text.ts'
 import { fileName } from './format/file-name.ts'
+import { TextArea } from './forms/fields.tsx'
 import { Notice } from './notice.tsx'
 import { Actions, HelpText } from './parts.tsx'
 import { downloadBlob } from './save-file.ts'
@@ -52,6 +53,7 @@ export function ContinueOnSite({ prepared, prepare }: Props) {
   const isFile = prepared !== undefined && needsFile(prepared)
   return (
     <>
+      {prepared && <TextArea label={text('agents.continue.preview')} value={prepared.prompt} rows={6} readOnly />}
       <p>{text(isFile ? 'agents.continue.sites.file' : 'agents.continue.sites')}</p>
       <Actions>
         {sites.map((site) => (

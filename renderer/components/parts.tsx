@@ -44,7 +44,7 @@ export const Entries = ({ children }: { children: ReactNode }) => <ul className=
 
 /** A list item with a name, badges (`own`, `state`), details and actions. */
 export const Entry = (props: {
-  name: string
+  name: ReactNode
   own?: string | false
   state?: string | false
   actions?: ReactNode

@@ -101,3 +101,20 @@ describe('a passage that lost its first paragraph', () => {
     expect(await tool('read_conversation', { conversation: other })).toContain('The cellar password')
   })
 })
+
+describe('a passage that is taken out', () => {
+  const long = `${'const filler = 1\n'.repeat(1500)}call(${phone})`
+  it.each([
+    ['a paragraph', phone],
+    ['a code block', `\`\`\`js\ncall(${phone})\n\`\`\``],
+    ['a code block that is longer than an edit', `\`\`\`js\n${long}\n\`\`\``],
+  ])('is not handed over if it is %s', async (_, passage) => {
+    const session = claudeSession(home)
+    session.turn('Whom do I call?', `Call the cooper.\n\n${passage}\n\nHe answers at noon.`)
+    const id = await session.importInto(ada)
+    await ada.call('units.edit', { unit: (await unitsOf(id)).find(({ text }) => text.includes(phone)).id, text: ' ' })
+    const { prompt } = await ada.call('continuations.prepare', { id, whole: true, budget: 100_000 })
+    expect(prompt).toContain('He answers at noon.')
+    expect(prompt + (await tool('read_conversation', { conversation: id }))).not.toContain(phone)
+  })
+})

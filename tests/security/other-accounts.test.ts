@@ -396,6 +396,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     'chats.send': { chat, text: 'taken' },
     'uploads.allow': { token: uploader, assistants: true },
     'uploads.undo': { token: uploader },
+    'uploads.changes': { token: uploader, since: 0 },
     'servers.add-person': { circle, device: ids.device },
     'shares.invite': { items: [ids.conversation] },
     'shares.file': { items: [ids.conversation] },

@@ -1,5 +1,6 @@
 /** The list of what assistants and tokens have read, and the warning about a token's tags. */
 import { afterAll, expect, it } from 'vitest'
+import { api } from '../../node-core/contract/api/index.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 const node = await socialNode()
@@ -67,4 +68,32 @@ it('names the tags of a token’s limit that no conversation has', async () => {
   expect(unknownTags).toEqual(['frut'])
   await snippet('More figs', ['frut'])
   expect((await node.call('tokens.list', {})).items.find((one) => one.id === id)).not.toHaveProperty('unknownTags')
+})
+
+it('lists an export of the whole library apart from other reads, with its number of conversations', async () => {
+  const [conversation, get] = [await snippet('Plums in August'), await reader('Exporter')]
+  await get('export')
+  await get(`conversations/${conversation}/units`)
+  const open = (await node.call('conversations.list', {})).items.filter((one) => !one.private)
+  const { export: exports, undefined: reads } = Object.groupBy(await entriesOf('Exporter'), ({ bulk }) => bulk)
+  expect(open.length).toBeGreaterThan(1)
+  expect(exports).toMatchObject([{ requests: 1, conversations: [], conversationCount: open.length }])
+  expect(reads).toMatchObject([{ requests: 1, conversationCount: 1 }])
+})
+
+it('names a stream as such', async () => {
+  const { token } = await node.call('tokens.create', { name: 'Listener' })
+  const stream = await fetch(`${node.url}${api['notifications.stream'].http.split(' ')[1]}`, {
+    headers: { authorization: `Bearer ${token}` },
+  })
+  await stream.body?.cancel()
+  expect(await entriesOf('Listener')).toMatchObject([{ bulk: 'stream', subject: 'notifications.stream' }])
+})
+
+it('names the conversations of the notes and starred passages that a token reads', async () => {
+  const [noted, starred, get] = [await snippet('Sloes'), await snippet('Rowans'), await reader('Annotations')]
+  await node.call('notes.create', { target: noted, text: 'After the frost' })
+  await node.call('stars.add', { target: (await node.call('conversations.units', { conversation: starred })).items[0].id })
+  for (const path of ['notes', 'stars']) await get(path)
+  expect(await entriesOf('Annotations')).toMatchObject([{ conversations: [{ id: noted }, { id: starred }] }])
 })

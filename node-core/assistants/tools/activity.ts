@@ -7,7 +7,15 @@ import { MINUTE } from '../../contract/durations.ts'
 import { type ConversationId, type Cursor, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 
 /** `read` are the conversations of which the answers held more than the title. */
-type Entry = Omit<AssistantActivity, 'conversations' | 'conversationCount'> & { read?: string[] }
+type Entry = Omit<AssistantActivity, 'conversations' | 'conversationCount'> & { read?: string[]; exported?: number }
+
+export interface TokenRead {
+  method: string
+  conversations: readonly string[]
+  bulk: AssistantActivity['bulk']
+  /** How many conversations an export held. Those of a whole library are not named, since they would fill the list. */
+  exported: number | undefined
+}
 
 export interface ActivityDeps {
   /** Undefined for a conversation that is no longer in the library. */
@@ -22,6 +30,8 @@ interface Requests {
   since: number
   time: number
   count: number
+  bulk: AssistantActivity['bulk']
+  exported: number
   methods: Set<string>
   read: Set<string>
 }
@@ -49,13 +59,13 @@ export function createActivity(
     groups: ({ read = [] }) => read,
     limits: () => ({ items: 5000, bytes: 4 << 20 }),
   })
-  /** By token. */
+  /** By token and kind of request. */
   const latest = new Map<string, Requests>()
   const unsaved = new Set<Requests>()
   let cancelTimer: (() => void) | undefined
   let saving = Promise.resolve()
 
-  async function save({ account, id, name, time, count, methods, read }: Requests): Promise<void> {
+  async function save({ account, id, name, time, count, bulk, exported, methods, read }: Requests): Promise<void> {
     const subject = [...methods].join(', ').slice(0, 200)
     await entries.put(account, id, {
       id,
@@ -66,6 +76,7 @@ export function createActivity(
       error: null,
       requests: count,
       read: [...read],
+      ...(bulk && { bulk, exported }),
     })
   }
   function flush(): Promise<void> {
@@ -74,18 +85,18 @@ export function createActivity(
     for (const requests of unsaved)
       saving = saving.then(() => save(requests)).catch(context.failed('recording what a token has read'))
     unsaved.clear()
-    for (const [token, { since }] of latest) if (clock.now() - since >= ENTRY_SPAN_MS) latest.delete(token)
+    for (const [key, { since }] of latest) if (clock.now() - since >= ENTRY_SPAN_MS) latest.delete(key)
     return saving
   }
 
-  async function viewOf(account: Did, { read = [], ...entry }: Entry): Promise<AssistantActivity> {
+  async function viewOf(account: Did, { read = [], exported = 0, ...entry }: Entry): Promise<AssistantActivity> {
     // Also list the conversation if the read failed, or returned only an outline.
     const named = entry.tool === 'read_conversation' && entityPattern.test(entry.subject) ? [entry.subject] : read
     const found = (named.slice(0, TITLES_PER_ENTRY) as ConversationId[]).map(async (id) => {
       const shown = await titleOf(account, id)
       return shown ? [{ id, title: shown.title }] : []
     })
-    return { ...entry, conversations: (await Promise.all(found)).flat(), conversationCount: named.length }
+    return { ...entry, conversations: (await Promise.all(found)).flat(), conversationCount: Math.max(named.length, exported) }
   }
 
   return {
@@ -95,10 +106,10 @@ export function createActivity(
       return entries.put(account, id, { ...entry, id, time: clock.now() })
     },
     /** Counts a token's read through the API. It is written within a minute, together with the token's other reads. */
-    countRead(account: Did, token: string, method: string, conversations: readonly string[]): void {
-      const now = clock.now()
+    countRead(account: Did, token: string, { method, conversations, bulk, exported = 0 }: TokenRead): void {
+      const [now, key] = [clock.now(), `${token} ${bulk}`]
       function current(): Requests {
-        const known = latest.get(token)
+        const known = latest.get(key)
         if (known && now - known.since < ENTRY_SPAN_MS && known.read.size < READ_PER_ENTRY) return known
         const name = known?.name ?? nameOfToken(account, token).catch(() => undefined)
         const next = {
@@ -108,10 +119,12 @@ export function createActivity(
           since: now,
           time: now,
           count: 0,
+          bulk,
+          exported: 0,
           methods: new Set<string>(),
           read: new Set<string>(),
         }
-        latest.set(token, next)
+        latest.set(key, next)
         return next
       }
       function touched(): Requests {
@@ -121,7 +134,9 @@ export function createActivity(
         unsaved.add(requests)
         return requests
       }
-      touched().count++
+      const first = touched()
+      first.count++
+      if (conversations.length === 0) first.exported = Math.max(first.exported, exported)
       for (const conversation of conversations) touched().read.add(conversation)
       cancelTimer ??= context.after(MINUTE, () => void flush())
     },

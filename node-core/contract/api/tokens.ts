@@ -102,10 +102,14 @@ const activity = z.object({
   subject: z.string().describe('The search query, or the id of the conversation, post or draft. For `api`, the methods.'),
   error: z.string().nullable(),
   requests: count.optional().describe('For `api`: how many reads.'),
+  bulk: z
+    .enum(['export', 'stream'])
+    .optional()
+    .describe('For `api`: the requests were exports, or opened streams. Each kind has entries of its own.'),
   conversations: z
     .array(z.object({ id: conversationId, title: z.string().nullable() }))
     .describe('Up to three of those that it read, with their present titles. Deleted ones are left out.'),
-  conversationCount: count,
+  conversationCount: count.describe('How many it read. For several exports, at least as many as the largest held.'),
 })
 export type AssistantActivity = z.output<typeof activity>
 

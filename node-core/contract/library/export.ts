@@ -9,9 +9,9 @@
 import { z } from 'zod'
 import { MAX_STARRED_PARTS } from '../api/library/bookmarks.ts'
 import { authors, documentDoubts, fileOrigins, type Json, type JsonObject, roles, sources } from '../content.ts'
-import { MAX_EDITABLE_LENGTH } from '../events.ts'
 import { blobPattern } from '../ids.ts'
 import { steps } from './steps.ts'
+import { MAX_EDITABLE_LENGTH } from './unit-version.ts'
 
 export const exportFormat = 'vivim-export'
 export const exportVersion = 1

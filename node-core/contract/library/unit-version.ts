@@ -1,6 +1,9 @@
 /** Resolves the user's edited version of a unit. */
 import { rebaseEdits } from '../../text/rebase.ts'
 
+/** How much of a unit an edit can replace, in UTF-16 code units. Limited because every edit repeats the original text. */
+export const MAX_EDITABLE_LENGTH = 20_000
+
 interface Edit {
   readonly text: string
   readonly updated: number
@@ -15,9 +18,16 @@ export function versionOf<Note extends Edit>(text: string, edits: readonly Note[
   const newest = [...edits].sort((a, b) => b.updated - a.updated)
   const note = newest.find((one) => one.edits?.original === text) ?? newest[0]
   if (!note?.edits) return undefined
+  // A passage that was taken out stays out, whatever an import has added to it.
+  if (note.text.trim() === '') return { note, text: '' }
   const shown = note.edits.original === text ? note.text : rebaseEdits(note.edits.original, note.text, text)
   return shown === text ? undefined : { note, text: shown }
 }
+
+/** The parts whose passages can be edited. The others are steps, documents and files, which a share includes or leaves out whole. */
+export const isEditablePart = <Part extends { type: string }>(
+  part: Part,
+): part is Extract<Part, { type: 'text' | 'code' | 'quote' }> => ['text', 'code', 'quote'].includes(part.type)
 
 /** Gives an edited version the original's trailing whitespace. */
 export const withTrailingSpaceOf = (original: string, version: string): string =>

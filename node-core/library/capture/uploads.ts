@@ -9,14 +9,16 @@ import { type Did, fromBase32, type ImportId, toBase32 } from '../../contract/id
 import { answerIn } from '../../contract/library/speakers.ts'
 import { API_TOKEN_SESSION, type UploadBody } from '../../contract/method.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import { states } from '../conversations/index.ts'
+import { type Library, states } from '../conversations/index.ts'
 import { type ImportJobs, type ImportRecord, isImportUndone } from '../imports/index.ts'
 import { closedDownloads, normalRemote, uploaders } from '../projects/index.ts'
 import { chatLinkIn, failureOf, wrapped } from './received.ts'
 import { fetchShare } from './share-links.ts'
+import { changesSince } from './upload-changes.ts'
 import { type Admitted, createUploadLimits } from './upload-limits.ts'
 
 interface UploadDeps {
+  library: Library
   jobs: Pick<ImportJobs, 'receiveUpload' | 'forgetEarlier' | 'undo'>
   tokensOf(account: Did): Promise<readonly ApiToken[]>
   web: Pick<HttpClient, 'request'> & { close(): void }
@@ -45,7 +47,7 @@ function answerFor(record: ImportRecord | undefined): Uploaded {
 
 export function createUploads(
   context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'records' | 'storage'>,
-  { jobs, tokensOf, web }: UploadDeps,
+  { library, jobs, tokensOf, web }: UploadDeps,
 ): Feature<typeof uploads> {
   const { reader, records, accountOf, clock } = context
   const admit = createUploadLimits(clock)
@@ -126,6 +128,11 @@ export function createUploads(
           }
         })
         return { items: (await Promise.all(items)).sort((a, b) => a.name.localeCompare(b.name)), next: null }
+      },
+      async 'uploads.changes'({ token, ...asked }, { account }) {
+        const known = await records(account).get(uploaders, token)
+        if (!known) throw new VivimError('not-found', 'No such token has sent anything.')
+        return await changesSince(library, accountOf(account), fromBase32(known.import), asked)
       },
       async 'uploads.allow'({ token, assistants }, { account }) {
         await records(account).update(async (batch) => {

@@ -88,6 +88,7 @@ export function exportHandlers({
       const damage = { damaged: isWhole ? damaged : undefined, onIncomplete: conversation && check }
       return {
         mediaType: 'application/zip',
+        conversations: chosen.length,
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
           const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(call, now, signal))) : []

@@ -1,7 +1,7 @@
 /** A conversation as the user sees it: with their own version in place of each passage that they edited. */
 import type { Message, Part } from '../../contract/content.ts'
 import type { MessageId } from '../../contract/ids.ts'
-import { versionOf, withTrailingSpaceOf } from '../../contract/library/unit-version.ts'
+import { isEditablePart, versionOf, withTrailingSpaceOf } from '../../contract/library/unit-version.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import {
   idOfEntry,
@@ -41,14 +41,17 @@ export function editsAmong(notes: readonly Note[]): Edits | undefined {
       if (!messages.has(id)) return message
       const byPart = Map.groupBy(unitsOf({ parts: [...message.parts] }), ({ part }) => part)
       const parts = message.parts.map((part, at): Part => {
-        if (part.type !== 'text') return part
+        if (!isEditablePart(part)) return part
         const texts = (byPart.get(at) ?? []).map(({ index, text }) => {
           const version = versionOf(text, byUnit.get(`${id}-${index}`) ?? [])
           return version ? withTrailingSpaceOf(text, version.text) : text
         })
+        const text = texts.join('')
+        if (text === part.text) return part
+        if (part.type !== 'text') return { ...part, text }
         // Citations name places in the original, and can quote it.
         const { citations: _, ...rest } = part
-        return texts.join('') === part.text ? part : { ...rest, text: texts.join('') }
+        return { ...rest, text }
       })
       return { ...message, parts }
     },

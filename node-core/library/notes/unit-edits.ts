@@ -1,7 +1,7 @@
 /** User edits of a unit's text, stored as a note that replaces the original. */
 import { VivimError } from '../../contract/errors.ts'
-import { MAX_EDITABLE_LENGTH } from '../../contract/events.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
+import { isEditablePart, MAX_EDITABLE_LENGTH } from '../../contract/library/unit-version.ts'
 import type { Change } from '../../log/append.ts'
 import { rebaseEdits } from '../../text/rebase.ts'
 import type { Library, ScopedAccount } from '../conversations/index.ts'
@@ -18,7 +18,7 @@ export interface UnitEditDeps {
 /**
  * Creates or updates the user's version of a unit. Without `text`, it starts from the displayed text. Returns the note's
  * keyed hash.
- * Errors: `not-found`, `bad-request` for a non-text or oversized unit, storage errors.
+ * Errors: `not-found`, `bad-request` for a step, a document or a file, storage errors.
  */
 export async function editUnit(
   { library, append, client }: UnitEditDeps,
@@ -34,9 +34,11 @@ export async function editUnit(
   const { message: content } = await library.message(await library.indexed(shown), Buffer.from(key).toString('hex'))
   const found = unitsOf(content)[index]
   if (!found) throw new VivimError('not-found')
-  const original = found.text
-  if (content.parts[found.part]?.type !== 'text' || original === '' || original.length > MAX_EDITABLE_LENGTH)
-    throw new VivimError('bad-request', `Only text of up to ${MAX_EDITABLE_LENGTH} characters can be edited.`)
+  const part = content.parts[found.part]
+  if (!part || !isEditablePart(part) || found.text === '')
+    throw new VivimError('bad-request', 'Only text, code and quotations can be edited.')
+  // An event holds no longer original. `versionOf` appends the rest, unless the passage is taken out.
+  const original = found.text.slice(0, MAX_EDITABLE_LENGTH).replace(/[\ud800-\udbff]$/, '')
 
   const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
     'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',

@@ -16,6 +16,7 @@ import type { Group } from './group-types.ts'
 import type { ProjectIndex } from './project-index.ts'
 import { type Choice, conversationChoices, privateAnswers, projectSettings, type Settings } from './records.ts'
 import { findProject } from './scopes.ts'
+import { sessionChoices, withSessionChoices } from './uploaded-sessions.ts'
 import { projectViews, questionViews, shownAmong } from './views.ts'
 
 export interface ProjectDeps {
@@ -56,8 +57,11 @@ const withoutInheritedRule = (groups: Groups, project: Group): [string, Settings
     .map(([id, settings]) => [id, { ...settings, rule: 'usual' }])
 
 /** Lifting Private from a session also says that it is part of no project that is private now. */
-const decided = ({ privateIds }: Groups, isPrivate: boolean): Choice =>
-  isPrivate ? { private: true } : { private: false, outside: [...privateIds] }
+const decided = ({ privateIds }: Groups, isPrivate: boolean): Choice => ({
+  private: isPrivate,
+  byUpload: undefined,
+  ...(!isPrivate && { outside: [...privateIds] }),
+})
 
 export function projectHandlers(
   context: ContextWith<'accountOf' | 'clock' | 'random' | 'reader' | 'records'>,
@@ -97,16 +101,21 @@ export function projectHandlers(
     return inTurn(account.id, async (): Promise<ProjectChange> => {
       const before = await index.groups(account.id)
       const { project, settings = [], choices = [], answers = [], opened } = await plan(before)
-      const after = group({
+      const planned = group({
         ...before.input,
         settings: new Map([...before.input.settings, ...settings]),
         choices: new Map([...before.input.choices, ...choices.map(({ local, choice }) => [local, choice] as const)]),
         answers: new Map([...before.input.answers, ...answers]),
         downloads: before.input.downloads.filter(({ id }) => id !== opened),
       })
+      const named = new Set(choices.map(({ local }) => local))
+      const sessions = await sessionChoices(context.records(call.account), before, planned, named)
+      const after = sessions.length > 0 ? group(withSessionChoices(planned.input, sessions)) : planned
       const lifted = [...before.closed].filter((local) => !(before.private.has(local) ? after.private : after.closed).has(local))
       const liftsPrivate =
-        lifted.length > 0 || settings.some(([id]) => before.find(id)?.rule === 'private' && after.find(id)?.rule !== 'private')
+        lifted.length > 0 ||
+        sessions.some(([, choice]) => !choice.private) ||
+        settings.some(([id]) => before.find(id)?.rule === 'private' && after.find(id)?.rule !== 'private')
       if (liftsPrivate && isToken(call)) throw new VivimError('forbidden', 'A token cannot lift Private.')
       if (liftsPrivate && !preview && !lift) throw new VivimError('lifts-private')
       const hidden = [...after.private].filter((local) => !before.private.has(local))
@@ -132,6 +141,10 @@ export function projectHandlers(
         for (const { local, id, choice } of choices) {
           if ((await batch.get(conversationChoices, id))?.private && !before.private.has(local)) throw new VivimError('conflict')
           batch.put(conversationChoices, id, choice)
+        }
+        for (const [id, choice] of sessions) {
+          const stored = await batch.get(conversationChoices, id)
+          if (!stored?.private || stored.byUpload) batch.put(conversationChoices, id, choice)
         }
         for (const [id, isPrivate] of answers) batch.put(privateAnswers, id, isPrivate)
         if (opened) await batch.delete(closedDownloads, opened)

@@ -28,7 +28,13 @@ export interface Links {
   /** It is a snippet that counts as a coding session. */
   withSessions: boolean
   /** Set if a token uploaded it. Its folders and its remote are then only claims, which can make it private and nothing else. */
-  upload?: { token: string; remote: string | undefined }
+  upload?: { token: string; remote: string | undefined; session: string }
+}
+
+/** For an upload: the id that the same conversation has if it comes another way. */
+export function sessionOfUpload(account: Did, source: Source, storedKey = ''): string | undefined {
+  const upload = uploadOf(storedKey)
+  return upload && toBase32(conversationIdFor(account, source, upload.key))
 }
 
 const isId = (id: string): boolean => entityPattern.test(id)
@@ -43,9 +49,7 @@ export function linksOf(
   const { folders = [], hasMoreFolders = false, originals = [], saved = [], withSessions = false } = origins
   const continues = originals.flatMap((one) => ('conversation' in one ? one.conversation : [])).filter(isId)
   const sessions = originals.filter((one) => 'source' in one)
-  const upload = uploadOf(storedKey)
-  // An upload is a copy of the same conversation if that also came another way.
-  if (upload) sessions.push({ source, key: upload.key })
+  const [upload, session] = [uploadOf(storedKey), sessionOfUpload(account, source, storedKey)]
   const forked = sessions.flatMap(({ source, key }) => (key ? toBase32(conversationIdFor(account, source, key)) : []))
   return {
     conversation,
@@ -55,11 +59,12 @@ export function linksOf(
     isUnknown: origins.isUnknown ?? false,
     folders: [...new Set(folders.flatMap((folder) => normalFolder(folder) ?? []))],
     hasMoreFolders,
-    originals: [...continues, ...forked],
+    // An upload is a copy of the same conversation if that also came another way.
+    originals: [...continues, ...forked, ...(session ? [session] : [])],
     continues,
     copiedFrom: sessions.find(({ key }) => !key)?.source,
     saved: saved.filter(isId),
     withSessions,
-    ...(upload && { upload: { token: upload.token, remote: origins.remote } }),
+    ...(upload && session && { upload: { token: upload.token, remote: origins.remote, session } }),
   }
 }

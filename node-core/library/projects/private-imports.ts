@@ -53,7 +53,12 @@ export const privateImports = (context: Context) => ({
     const records = context.records(account.did)
     await mapInSteps(await idsOf(context, account, await localsOf(context, account, run)), ROWS_PER_STEP, (ids) =>
       records.update(async (batch) => {
-        for (const id of ids) batch.put(conversationChoices, id, { ...(await batch.get(conversationChoices, id)), private: true })
+        for (const id of ids)
+          batch.put(conversationChoices, id, {
+            ...(await batch.get(conversationChoices, id)),
+            private: true,
+            byUpload: undefined,
+          })
         return []
       }),
     )

@@ -83,7 +83,10 @@ export function followWork(
       if (match.doubt) doubt(local, 'place', match.doubt, match.project)
       else hide(local, 'folder')
   for (const { copy, original } of pairs) if (absentPrivate.has(original)) hide(copy, 'original')
-  const orphans = new Set(pairs.flatMap(({ copy, original }) => (deleted.has(original) ? copy : [])))
+  // A session that is not in the library can still be closed, by the deletion of an upload of it.
+  const isGone = (id: string): boolean =>
+    deleted.has(id) || (!locals.has(id) && (copied.get(id)?.every((one) => deleted.has(one)) ?? false))
+  const orphans = new Set(pairs.flatMap(({ copy, original }) => (isGone(original) ? copy : [])))
   for (const [id, local] of localOf) if (orphans.has(local) || copied.get(id)?.length === 0) doubt(local, 'deleted', id)
 
   const placeOf = (local: number, source = origins.get(local)?.source): string =>

@@ -29,6 +29,7 @@ import {
   projectSettings,
   type Repository,
 } from './records.ts'
+import { closeSessions, sessionsWithoutRule } from './uploaded-sessions.ts'
 
 export interface ProjectIndex {
   /** Error: `unavailable` while the records are rebuilt. */
@@ -248,6 +249,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     })
     state.changed = rows.at(-1)?.changed ?? state.changed
     state.read = read
+    if (sessionsWithoutRule(state.groups).length > 0) deps.onFound(account.id)
     if (questionIds(state.groups) !== asked) deps.onQuestionsChanged?.(account.did)
     return state.groups
   }
@@ -283,7 +285,9 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       atOpen.set(account, { id: row?.id ?? 0, changed: last?.at ?? -1 })
     },
     async save(account) {
-      await groups(account)
+      const sessions = sessionsWithoutRule(await groups(account))
+      if (sessions.length > 0)
+        await context.records(deps.accountAt(account).did).update((batch) => closeSessions(batch, sessions))
       await store(account, foundFolders, states.get(account)?.unsavedFolders)
       await store(account, foundRepositories, states.get(account)?.unsaved)
     },

@@ -51,6 +51,8 @@ const choice = z.object({
   /** The project was private at the time of the move. Such a move wins over a concurrent one. */
   intoPrivate: z.boolean().optional(),
   private: z.boolean().optional(),
+  /** It is private only because the user made an upload of it private. See `uploaded-sessions.ts`. */
+  byUpload: z.literal(true).optional(),
   /** For a session that cannot be placed: the private projects that the user said it is not part of. */
   outside: z.array(z.string()).optional(),
 })
@@ -64,7 +66,9 @@ export const conversationChoices = defineCollection<Choice>({
   schema: choice,
   merge(older, newer) {
     const moved = older.project && (!newer.project || (older.intoPrivate && !newer.intoPrivate)) ? older : newer
-    return { ...moved, private: older.private || newer.private }
+    const { byUpload: _, ...rest } = moved
+    const byUpload = (older.private || newer.private) && [older, newer].every((one) => !one.private || one.byUpload)
+    return { ...rest, private: older.private || newer.private, ...(byUpload && { byUpload }) }
   },
   repeated: false,
 })

@@ -9,8 +9,8 @@ import type { deleting, Remains } from '../../contract/api/library/deleting.ts'
 import { type ConversationId, type Did, entityPattern } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { OwnerCall } from '../../library/capture/index.ts'
-import { type Library, type ScopedAccount, type ScopedCall, scoped } from '../../library/conversations/index.ts'
-import { copyPairs, type Groups, recordOriginals } from '../../library/projects/index.ts'
+import { type Library, type ScopedAccount, type ScopedCall, scoped, sourceOf } from '../../library/conversations/index.ts'
+import { closeSessionOfDeleted, copyPairs, type Groups, recordOriginals, sessionOfUpload } from '../../library/projects/index.ts'
 import { savedCopies } from '../feed/index.ts'
 import { messageRecords } from '../messages/index.ts'
 import { type Sharing, shares, titleOf } from '../sharing/index.ts'
@@ -75,12 +75,14 @@ export function createSources(
       },
       async 'conversations.delete'(input, call) {
         // Only a session knows which snippets it saved, so that must be recorded before the session is erased.
-        const { head } = await library.find(scoped(accountOf, call), input.conversation)
+        const { head, row } = await library.find(scoped(accountOf, call), input.conversation)
         const saved = head.registers.origins?.[0]?.saved?.filter((id) => entityPattern.test(id)) ?? []
-        if (saved.length > 0)
+        const session = sessionOfUpload(call.account, sourceOf(row), head.key)
+        if (saved.length > 0 || session)
           await withAllowance('protective', () =>
             records(call.account).update(async (batch) => {
               for (const snippet of saved) await recordOriginals(batch, snippet, [input.conversation])
+              if (session) await closeSessionOfDeleted(batch, session, input.conversation)
             }),
           )
         const copies = await savedCopies(records(call.account))

@@ -24,7 +24,7 @@ export type SignOutReason = 'no-session' | 'link-invalid' | 'ended' | 'other-nod
 
 /** After these, the browser has no key, and must keep nothing of the account. */
 const erasingReasons = ['left', 'left-offline', 'revoked', 'forgotten'] as const
-type ErasingReason = (typeof erasingReasons)[number]
+export type ErasingReason = (typeof erasingReasons)[number]
 export const isErasing = (why: unknown): why is ErasingReason => erasingReasons.some((one) => one === why)
 
 export type SessionState =

@@ -51,7 +51,8 @@ export function NoteEditor({ target, draft, note: given, label, focusKey, conver
   }
   const write = useWrite(
     async (call, written: string) => {
-      if (!note || !handle.current?.isLive()) return await writeNote(call, { target, note, text: written.trim() })
+      if (!note || !handle.current?.isLive())
+        return await writeNote(call, { target, note, text: note?.edits ? written.trimEnd() || ' ' : written.trim() })
       await handle.current.save()
       return await call(notes['notes.get'], { note: note.id })
     },
@@ -68,7 +69,8 @@ export function NoteEditor({ target, draft, note: given, label, focusKey, conver
     const field = handle.current
     if (!field || write.isPending) return
     const words = field.text().trim()
-    if (!words) return cancel()
+    // Emptying a passage takes it out.
+    if (!words && !note?.edits) return cancel()
     if (words === note?.text && !field.isLive()) return close()
     void write.run(field.text())
   }

@@ -3,6 +3,8 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
+import { collectPages } from '../../cli/pagination.ts'
+import { parseArgument, textThat } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 /** Also finds a token that has not uploaded yet. */
@@ -68,11 +70,35 @@ const close = command({
   run: ({ words: [given], context }) => setOpen(context, given, false),
 })
 
+const day = textThat('a date such as 2026-03-01', (text) => /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text)))
+
+const changes = command({
+  name: 'uploads changes',
+  words: 'ID|NAME DATE',
+  least: 2,
+  summary: 'lists the conversations that a token has brought or changed since a day',
+  examples: [['uploads changes server 2026-03-01', 'if it was stolen then; “vivim delete ID” deletes one']],
+  async run({ words: [given, date = ''], context: { terminal, signal, connect } }) {
+    const since = new Date(`${parseArgument('DATE', day, date)}T00:00`).getTime()
+    await using node = await connect()
+    const token = await findToken(node, given, signal)
+    const all = await collectPages(Infinity, (page) => node.call('uploads.changes', { token, since, ...page }, signal))
+    if (terminal.json) terminal.printJson(all)
+    else if (all.items.length === 0) terminal.say('This token has changed nothing since that day.')
+    else
+      for (const { id, title, changed, isNew } of all.items)
+        terminal.print(
+          `${terminal.dim(id)}  ${isNew ? 'new    ' : 'changed'}  ${new Date(changed).toLocaleString('sv').slice(0, 16)}  ${oneLine(title ?? '')}`,
+        )
+    return 0
+  },
+})
+
 const undo = command({
   ...ofToken,
   name: 'uploads undo',
   summary: 'hides all that a token has sent, and erases it after 30 days',
-  examples: [['uploads undo server', 'if the token was stolen, run “vivim token revoke” first']],
+  examples: [['uploads undo server', 'including your own uploads; “vivim uploads changes” lists only the recent ones']],
   async run({ words: [given], context: { terminal, signal, connect } }) {
     await using node = await connect()
     const token = await findToken(node, given, signal)
@@ -82,4 +108,4 @@ const undo = command({
   },
 })
 
-export const uploadsCommands = [list, allow, close, undo]
+export const uploadsCommands = [list, allow, close, changes, undo]

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { entityPattern } from '../../ids.ts'
 import { speakerAnswer } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
-import { count, importId, label, nothing, pageOf } from '../fields.ts'
+import { conversationId, count, cursor, importId, label, limitOf, nothing, pageOf, time } from '../fields.ts'
 import { finding } from './imports.ts'
 
 const token = z.string().regex(entityPattern).describe('The id of a token with the `upload` scope.')
@@ -27,6 +27,14 @@ const uploaded = z.object({
   unreadable: z.array(finding).describe('The first 20 files and records that could not be read.'),
 })
 export type Uploaded = z.output<typeof uploaded>
+
+const change = z.object({
+  id: conversationId,
+  title: z.string().nullable(),
+  changed: time.describe('When the node received the last change. The token cannot choose this time.'),
+  isNew: z.boolean().describe('False if the token had already brought the conversation before `since`.'),
+})
+export type UploadChange = z.output<typeof change>
 
 const admin = { kind: 'json', callers: 'session', capability: 'admin' } as const
 
@@ -68,6 +76,15 @@ export const uploads = defineMethods({
     input: z.strictObject({}),
     output: pageOf(uploader),
     errors: [],
+  },
+  'uploads.changes': {
+    ...admin,
+    http: 'GET /api/v1/uploads/{token}/changes',
+    shows: ['library'],
+    summary: 'Lists the conversations that a token has brought or changed since a time, such as when it was stolen.',
+    input: z.strictObject({ token, since: time, cursor: cursor.optional(), limit: limitOf(50) }),
+    output: pageOf(change),
+    errors: ['not-found'],
   },
   'uploads.allow': {
     ...admin,

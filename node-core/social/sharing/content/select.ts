@@ -245,7 +245,7 @@ export async function selectUnits(
       text: withTrailingSpaceOf(one.text, version.text),
       code,
       citations: citationsAfterEdit(one.text, version.text, one.citations),
-      kind: one.kind === 'code' && !code ? 'prose' : one.kind,
+      ...(one.kind === 'code' && !code && { kind: 'prose', language: undefined }),
     }
   }
   const all = [...chosen.values()].map(edited)

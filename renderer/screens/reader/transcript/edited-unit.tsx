@@ -1,4 +1,5 @@
 import { lazy, type ReactNode, Suspense, useState } from 'react'
+import { MAX_EDITABLE_LENGTH } from '../../../../node-core/contract/library/unit-version.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorBoundary } from '../../../components/boundary.tsx'
 import type { Note } from '../../../queries/library/notes.ts'
@@ -27,7 +28,10 @@ export function EditedUnit(props: {
     return (
       <>
         <NoteField target={unit.id} note={editing} label={text('reader.edit.field')} />
-        <p className={css.edited}>{text('reader.edit.reach')}</p>
+        <p className={css.edited}>
+          {unit.text.length > MAX_EDITABLE_LENGTH && `${text('reader.edit.long', { limit: MAX_EDITABLE_LENGTH })} `}
+          {text('reader.edit.empty')} {text('reader.edit.reach')}
+        </p>
       </>
     )
   const version = versionOf(unit, edits)
@@ -36,7 +40,7 @@ export function EditedUnit(props: {
     <>
       {draw(original ? unit : unitForDisplay(unit, edits))}
       <p className={css.edited}>
-        <span>{text('reader.edit.made')}</span>
+        <span>{text(version.text === '' ? 'reader.edit.out' : 'reader.edit.made')}</span>
         <button type="button" aria-pressed={original} onClick={() => setOriginal(!original)}>
           {text(original ? 'reader.edit.yours' : 'reader.edit.original')}
         </button>

@@ -7,20 +7,8 @@ import {
 import type { Note } from '../../../queries/library/notes.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 
-/** Kinds that are not rendered as prose and cannot be edited. */
-const fixed: ReadonlySet<Unit['kind']> = new Set([
-  'code',
-  'math',
-  'html',
-  'image',
-  'quote',
-  'reasoning',
-  'tool-call',
-  'tool-result',
-  'artifact',
-  'attachment',
-  'unknown',
-])
+/** Steps, documents and files are not passages. */
+const fixed: ReadonlySet<Unit['kind']> = new Set(['reasoning', 'tool-call', 'tool-result', 'artifact', 'attachment', 'unknown'])
 export const isEditable = ({ kind, text }: Unit): boolean => !fixed.has(kind) && text !== ''
 
 /** The user's edit of a unit, if any. */
@@ -31,11 +19,23 @@ export const versionOf = ({ text }: Unit, edits: readonly Note[]): { note: Note;
 export function unitForDisplay(unit: Unit, edits: readonly Note[]): Unit {
   const version = versionOf(unit, edits)
   if (!version) return unit
-  return { ...unit, text: version.text, citations: citationsAfterEdit(unit.text, version.text, unit.citations) }
+  // `code` holds the original. A block whose text has fences is drawn from its Markdown.
+  const code = unit.code === unit.text && version.text !== '' ? version.text : undefined
+  const kind = version.text === '' || (unit.kind === 'code' && code === undefined) ? 'prose' : unit.kind
+  return {
+    ...unit,
+    kind,
+    code,
+    language: kind === unit.kind ? unit.language : undefined,
+    text: version.text,
+    citations: citationsAfterEdit(unit.text, version.text, unit.citations),
+  }
 }
 
 /** The unit for copying or saving: edited text with the original trailing blank lines. */
 export function unitForExport(unit: Unit, edits: readonly Note[]): Unit {
   const version = versionOf(unit, edits)
-  return version ? { ...unitForDisplay(unit, edits), text: withTrailingSpaceOf(unit.text, version.text) } : unit
+  if (!version) return unit
+  const shown = unitForDisplay(unit, edits)
+  return shown.code === undefined ? { ...shown, text: withTrailingSpaceOf(unit.text, version.text) } : shown
 }

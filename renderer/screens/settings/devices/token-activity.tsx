@@ -28,6 +28,7 @@ const withReadableSubject: readonly AssistantActivity['tool'][] = ['search', 'se
 function ActivityEntry({
   client,
   tool,
+  bulk,
   subject,
   time,
   error,
@@ -43,11 +44,12 @@ function ActivityEntry({
     </Link>
   ))
   const others = conversationCount - links.length
-  const rest = links.length > 0 ? text('tokens.activity.more', { count: others }) : text('tokens.activity.gone')
+  const unnamed = bulk === 'export' ? text('tokens.uploads.count', { count: others }) : text('tokens.activity.gone')
+  const rest = links.length > 0 ? text('tokens.activity.more', { count: others }) : unnamed
   return (
     <Entry name={client} state={error !== null && text('tokens.failed')}>
       <EntryFact>
-        <span title={tool === 'api' ? subject : tool}>{text(`tokens.activity.${tool}`, { count: requests })}</span>
+        <span title={tool === 'api' ? subject : tool}>{text(`tokens.activity.${bulk ?? tool}`, { count: requests })}</span>
         {subject && withReadableSubject.includes(tool) && (
           <>
             {' '}

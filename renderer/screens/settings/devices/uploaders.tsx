@@ -1,13 +1,17 @@
+import { lazy, Suspense, useState } from 'react'
 import { Link } from 'wouter'
 import { type Uploader, uploads } from '../../../../node-core/contract/api/library/uploads.ts'
 import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
 import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { Switch } from '../../../components/forms/switch.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { presetLibrary } from '../../library/library-state.ts'
+
+const UploadChanges = lazy(() => import('./upload-changes.tsx'))
 
 /** Lists each upload token with its conversations. A revoked token stays listed while the library has conversations from it. */
 export function Uploaders({ tokens }: { tokens: readonly ApiToken[] }) {
@@ -41,17 +45,21 @@ function UploaderEntry({
   assistants,
 }: Omit<Uploader, 'import'> & Partial<Pick<Uploader, 'import'>>) {
   const text = useText()
+  const [isReviewing, setReviewing] = useState(false)
   const count = text('tokens.uploads.count', { count: conversations })
   return (
     <Entry
       name={name}
       actions={
         conversations > 0 && (
-          <ActionButton
-            label={text('tokens.uploads.undo')}
-            warning={text('tokens.uploads.undo.text', { name, count: conversations })}
-            action={(call) => call(uploads['uploads.undo'], { token })}
-          />
+          <>
+            <Button onClick={() => setReviewing(true)}>{text('tokens.uploads.changes')}</Button>
+            <ActionButton
+              label={text('tokens.uploads.undo')}
+              warning={text('tokens.uploads.undo.text', { name, count: conversations })}
+              action={(call) => call(uploads['uploads.undo'], { token })}
+            />
+          </>
         )
       }
     >
@@ -69,6 +77,7 @@ function UploaderEntry({
         checked={assistants}
         save={(call, on) => call(uploads['uploads.allow'], { token, assistants: on })}
       />
+      <Suspense>{isReviewing && <UploadChanges token={token} name={name} close={() => setReviewing(false)} />}</Suspense>
     </Entry>
   )
 }
