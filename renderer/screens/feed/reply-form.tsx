@@ -105,7 +105,7 @@ export function ReplyForm({ post, parent, units = [], focused, mayQuote, sent, r
           ref={field}
           className={`${fields.field} ${css.area}`}
           aria-label={label}
-          placeholder={label}
+          placeholder={guests === 'only' ? text('links.answer.send') : label}
           dir="auto"
           required
           value={draft.text}
