@@ -213,13 +213,15 @@ export function levelsFor(state: State, party: Party): (word: string) => Level {
   // backup.md: after any restore, links stay closed until they are confirmed.
   if (party === 'link reader' && !restored.linksAreKept) return () => NEVER
   const [now, before, then, kept] = [levelIn(state), levelIn(restored.before), levelIn(backup), levelIn(restored.kept)]
+  // backup.md: so do public pages, unless a friend returns a later version.
+  const isHeld = party === 'visitor' && !restored.linksAreKept
   // backups.md: a restore promises only what the backup held. Ada's friends have lost nothing, so they get nothing back.
-  const returns = only(party !== 'bo' && party !== 'cy', MAY)
+  const returns = only(party !== 'bo' && party !== 'cy' && !isHeld, MAY)
   // deleting.md: a post that a friend returns has no known source, which can close it to a token.
   // delivery.md: a share that was changed after the backup loses its link.
   const wasChanged = backup.posts.some(
     (post) => post.audience.link && !isDeepStrictEqual(post, byId(restored.before.posts, post.id)),
   )
-  const promised = surelyIf(party !== 'token' && !(party === 'link reader' && wasChanged))
+  const promised = surelyIf(party !== 'token' && !isHeld && !(party === 'link reader' && wasChanged))
   return (word) => or(and(now(word), or(MAY, and(promised, before(word), then(word)))), and(returns, kept(word)))
 }
