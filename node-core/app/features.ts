@@ -215,11 +215,12 @@ export const features = socialFeatures
       }),
   })
   .add('firstRun', {
-    async create(context, { store: { keychain }, devices: { sessions }, status, backups }) {
+    async create(context, { store: { keychain }, devices: { sessions }, status, backups, replacement }) {
       const { createFirstRun } = await import('../account/first-run/first-run.ts')
       return createFirstRun(context, {
         keychain,
         provenAt: sessions.provenAt,
+        restore: replacement.restore,
         handlers: { ...status.handlers, ...backups.handlers },
       })
     },

@@ -25,6 +25,7 @@ import type { LocalModel } from '../ports/local-model.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
 import { internalApi } from './internal-api.ts'
+import type { StageRestore } from './restore/stage-type.ts'
 import type { OpenedStore } from './storage/store.ts'
 import { threadEntry } from './workers/entry.ts'
 
@@ -47,6 +48,7 @@ export interface LibraryCore {
   readonly searchModel?: LocalModel<Int8Array> | undefined
   readonly closing: CleanupStack
   readonly hooks: FeatureHooks[]
+  readonly stageRestore: StageRestore
   /** Usable once the features are created. */
   dispatch(): Dispatch
   /** Resolves once the other features are created. */

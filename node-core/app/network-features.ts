@@ -120,9 +120,9 @@ export const networkFeatures = featureList<Core>()
       }),
   })
   .add('replacement', {
-    async create({ instance }, { store, outbound: { mail }, dispatch }) {
+    async create({ instance }, { store, outbound: { mail }, dispatch, stageRestore }) {
       const { createAccountReplacement } = await import('./pairing/replace-account.ts')
-      return createAccountReplacement(store, { mail, instance: instance.did, dispatch })
+      return createAccountReplacement(store, { mail, instance: instance.did, dispatch, stageRestore })
     },
   })
   .add('p2p', {

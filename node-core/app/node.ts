@@ -42,6 +42,7 @@ import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Core } from './network-features.ts'
+import type { PromisedLink } from './pairing/replace-account.ts'
 import type { MergeSide } from './restore/merge-side.ts'
 import { openSharedState } from './shared-state.ts'
 import { openAccountFiles } from './storage/account-files.ts'
@@ -83,10 +84,10 @@ export interface VivimNode extends AsyncDisposable {
   link(account?: Did): string
   /** Like `link`, as a whole URL. Works in a cluster, where it is undefined if the account cannot be reached. */
   signInUrl(origin: string, account?: Did): Promise<string | undefined>
-  /** Resolves when pairing has replaced the account. Close the node, open it again, and pass the result to `acceptLink`. */
-  readonly replaced: Promise<string>
+  /** Resolves when pairing or a restore has replaced the account. Close the node, open it again, and pass the result to `acceptLink`. */
+  readonly replaced: Promise<PromisedLink>
   /** Makes a sign-in link from a secret that the user's browser already has. */
-  acceptLink(secret: string): void
+  acceptLink(link: PromisedLink): void
   forMerging(): MergeSide
   /** Sets the background-work policy. */
   setWorkPolicy(workPolicy: WorkPolicyState): void
@@ -139,6 +140,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
     searchModel: options.searchModel,
     closing,
     hooks,
+    stageRestore: async (...input) => (await import('./restore/restore-in-place.ts')).stageBeside(...input),
     dispatch: (): Dispatch => dispatch,
     later: () => later.promise,
   })
@@ -259,7 +261,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
     signInUrl: async (url, account = first.did) =>
       cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
     replaced: services.replacement.replaced,
-    acceptLink: (secret) => void sessions.createLink(first.did, capabilities, false, secret),
+    acceptLink: ({ secret, isProof }) => void sessions.createLink(first.did, capabilities, isProof, secret),
     forMerging: () => ({
       context,
       scopeOf,

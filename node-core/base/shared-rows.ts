@@ -11,6 +11,8 @@ export interface RowKind<T = unknown> {
   readonly isMinor?: boolean | undefined
   /** The existing rows that a new computer needs. */
   keys?(account: Did): Promise<readonly string[]>
+  /** For the rows of a cache whose values name their own keys. */
+  keyOf?: { of(value: T): string }['of'] | undefined
   read(account: Did, key: string): Promise<T | undefined>
   /** Applies another computer's change. `value` is undefined for a deletion. */
   write(account: Did, key: string, value: T | undefined): Promise<unknown>

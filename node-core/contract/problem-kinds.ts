@@ -103,6 +103,11 @@ const kinds = {
     action: 'Run “vivim share restored”. Revoke the links that must stay closed, and open the others with --keep.',
     screen: '/shares',
   },
+  'posts-restored': {
+    text: 'The backup brought back posts that you may have revoked or corrected since. They get no new readers until you confirm them.',
+    action: 'Run “vivim share restored”. Revoke or correct what must not return, and confirm the rest with --keep.',
+    screen: '/shares',
+  },
   'device-unconfirmed': {
     text: 'The backup brought back the device “{subject}”. This computer refuses it, because you may have revoked it since.',
     action: 'Pair it again, or run “vivim device revoke DEVICE” or “vivim device confirm DEVICE”.',

@@ -53,7 +53,7 @@ export function ContinueOnSite({ prepared, prepare }: Props) {
   const isFile = prepared !== undefined && needsFile(prepared)
   return (
     <>
-      {prepared && <TextArea label={text('agents.continue.preview')} value={prepared.prompt} rows={6} readOnly />}
+      {prepared && <TextArea label={text('agents.continue.preview')} value={prepared.prompt} rows={10} readOnly />}
       <p>{text(isFile ? 'agents.continue.sites.file' : 'agents.continue.sites')}</p>
       <Actions>
         {sites.map((site) => (

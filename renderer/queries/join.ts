@@ -2,16 +2,27 @@ import { useEffect, useRef, useState } from 'react'
 import { auth } from '../../node-core/contract/api/auth.ts'
 import { joining } from '../../node-core/contract/api/nodes.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
+import type { Did } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
 import { usePreference } from '../app/preferences-context.tsx'
 import { useSession } from '../app/session/session-context.tsx'
 import { onlyKnown } from '../app/shell/known-devices.ts'
+import type { Client } from '../client.ts'
 
 type JoinEvent = Output<(typeof joining)['nodes.join']>
 export type JoinState = JoinEvent | { event: 'asking' } | { event: 'form'; failure?: { link: string; error: unknown } }
 
 const RESTART = { pollMs: 400, mostMs: 120_000 }
+
+/** Resolves once the node has opened the account that replaces its earlier one, or after two minutes. */
+export async function awaitRestart(call: Client['call'], did: Did, previousInstance: Did): Promise<void> {
+  for (let waited = 0; waited < RESTART.mostMs; waited += RESTART.pollMs) {
+    await new Promise((resolve) => setTimeout(resolve, RESTART.pollMs))
+    const answer = await call(auth['auth.challenge'], { did }).catch(() => undefined)
+    if (answer && answer.audience !== previousInstance) return
+  }
+}
 
 /** Copies the user's account from another computer, and then loads the app again in that account. Unmounting cancels the copy. */
 export function useJoin(): { state: JoinState; start(link: string, merge?: boolean): void; cancel(): void } {
@@ -25,11 +36,7 @@ export function useJoin(): { state: JoinState; start(link: string, merge?: boole
   /** Continues after unmounting, because the restart ends this session. */
   async function open({ did, devices, previousInstance, link }: Extract<JoinEvent, { event: 'done' }>['data']): Promise<void> {
     prefer({ welcomed: true, devicesKnown: onlyKnown(devices) })
-    for (let waited = 0; waited < RESTART.mostMs; waited += RESTART.pollMs) {
-      await new Promise((resolve) => setTimeout(resolve, RESTART.pollMs))
-      const answer = await call(auth['auth.challenge'], { did }).catch(() => undefined)
-      if (answer && answer.audience !== previousInstance) break
-    }
+    await awaitRestart(call, did, previousInstance)
     // The query makes this a page load even if the user has gone to the library meanwhile.
     location.replace(isBrowser ? link.replace('#', '?paired#') : '/')
   }

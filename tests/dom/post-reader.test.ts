@@ -212,7 +212,7 @@ it('lists a direct share that was stored without its listing, as 0.6.0 did', asy
     subject: 'timeline',
     schema: z.unknown(),
     merge: lastWriter,
-    repeated: false,
+    repeated: 'bookkeeping',
   })
   await cy.context.records(cy.did).update(async (batch) => {
     expect(await batch.get(listings, `${id} direct ${ada.did}`)).toBeDefined()

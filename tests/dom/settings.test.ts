@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
+import english from '../../renderer/messages/en/index.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { fill, hides, openApp, openSetting, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { callOver } from '../kit/nodes/browser-session.ts'
@@ -86,18 +87,11 @@ it('writes a backup to the file chosen in the browser’s save dialog', async ()
   expect(Buffer.concat(file.chunks).subarray(0, 4).toString()).toBe('VIVB')
 })
 
-it('restores a backup into the node’s own data directory, and the phrase alone into a new one', async () => {
+it('offers the restore only to a browser that has proved that it is the owner’s', async () => {
   await openSetting(node, 'Restore an existing account…')
   await user.click(screen.getByRole('link', { name: 'Restore an existing account…' }))
-  await screen.findByRole('heading', { name: 'Restore your data' })
-  const commands = () => screen.queryAllByText(/^vivim /, { selector: 'main code' }).map(({ textContent }) => textContent)
-  await expect
-    .poll(commands)
-    .toEqual([
-      expect.stringMatching(/^vivim restore FOLDER --data .*vivim-social/),
-      'vivim account recover --data DIR',
-      'vivim serve --data DIR',
-    ])
+  await shows(english['welcome.owner.needs-link'])
+  expect(screen.queryByRole('textbox', { name: /Recovery phrase/ })).toBeNull()
 })
 
 it('schedules backups only to a folder that exists', async () => {

@@ -288,6 +288,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'first-run.data-folder': 'admin',
   'first-run.change-passphrase': 'admin',
   'first-run.check-backup': 'admin',
+  'first-run.restore': 'admin',
   'first-run.back-up': 'admin',
   'tags.list': 'read',
   'tags.add': 'write',

@@ -58,6 +58,7 @@ it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { h
       'POST first-run/data-folder': {},
       'POST first-run/passphrase': { current: passphrase, next: 'another passphrase' },
       'POST connection/lan-access': { open: false },
+      'POST first-run/restore': { phrase: 'any' },
       'POST nodes/join': { link: 'vivim://pair/x' },
       'POST tunnel/sign-in': {},
       'GET tunnel/programs': undefined,

@@ -53,7 +53,7 @@ it.for([
     subject: 'none',
     merge: lastWriter,
     schema: z.unknown(),
-    repeated: false,
+    repeated: 'bookkeeping',
   })
   await records.update((batch) =>
     holder === 'a star'

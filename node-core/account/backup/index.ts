@@ -1,2 +1,2 @@
-export { verifyWholeBackup } from './chain.ts'
+export { backupNames, verifyWholeBackup } from './chain.ts'
 export { disks } from './places.ts'

@@ -1,5 +1,5 @@
 /**
- * Gives the owner's browser the recovery phrase and a folder chooser.
+ * Gives the owner's browser the recovery phrase, a folder chooser and the restore.
  * Invariant: every call needs a direct loopback connection, a session from a sign-in link, and a fresh proof.
  */
 
@@ -24,6 +24,8 @@ interface FirstRunDeps {
   keychain: Keychain & Partial<Pick<MovableKeychain, 'changePassphrase' | 'checkPassphrase' | 'place'>>
   /** When the session was opened with a link from the owner's own command line. */
   provenAt(session: SessionId): number | undefined
+  /** Restores without checking who asks. */
+  restore: Handlers<typeof firstRun>['first-run.restore']
   handlers: Handlers<Pick<Api, 'account.phrase' | 'account.confirm-phrase' | 'backups.schedule' | 'backups.set-schedule'>>
 }
 
@@ -32,7 +34,7 @@ const ATTEMPTS_PER_HOUR = 10
 
 export function createFirstRun(
   { clock, config }: ContextWith<'clock' | 'config'>,
-  { keychain, provenAt, handlers }: FirstRunDeps,
+  { keychain, provenAt, restore, handlers }: FirstRunDeps,
 ): Feature<typeof firstRun> {
   const mayTry = createRateLimiter(clock, ATTEMPTS_PER_HOUR)
   /** When each session last gave the passphrase. */
@@ -93,6 +95,13 @@ export function createFirstRun(
         requireProof(call)
         const { verifyWholeBackup } = await import('../backup/index.ts')
         return { created: await verifyWholeBackup(absolute(path), phrase, call.signal) }
+      },
+      'first-run.restore'({ path, ...request }, call) {
+        requireProof(call)
+        // The phrase would leave the root key on the server.
+        if (config.homeServer !== undefined)
+          throw new VivimError('forbidden', 'A home server is restored from your own computer, under Devices.')
+        return restore({ ...request, path: path && absolute(path) }, call)
       },
       async 'first-run.back-up'({ path }, call) {
         requireProof(call)

@@ -6,6 +6,7 @@ import { isFolder } from '../../adapters/optional-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 
 const MAX_FOLDERS = 500
+const MAX_BACKUPS = 50
 
 interface Folder {
   name: string
@@ -33,8 +34,10 @@ export async function listFolders(given = homedir()) {
   const folders = await foldersIn(path).catch((cause: unknown) => {
     throw new VivimError('not-found', 'There is no such folder, or it cannot be read.', { cause })
   })
-  const { disks } = await import('../backup/index.ts')
+  const { backupNames, disks } = await import('../backup/index.ts')
   const others = (await disks(homedir())).map(({ name, path }) => ({ name, path }))
   const home = { name: basename(homedir()) || homedir(), path: homedir() }
-  return { path, parent: dirname(path) === path ? null : dirname(path), folders, places: [home, ...others] }
+  const names = (await backupNames(path)).toReversed().slice(0, MAX_BACKUPS)
+  const backups = names.map((name) => ({ name, path: join(path, name) }))
+  return { path, backups, parent: dirname(path) === path ? null : dirname(path), folders, places: [home, ...others] }
 }

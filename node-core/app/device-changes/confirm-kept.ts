@@ -13,7 +13,7 @@ const confirmations = defineCollection({
   subject: 'account',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 const selectKept = 'SELECT 1 FROM device WHERE account = ? AND kept IS NOT NULL'

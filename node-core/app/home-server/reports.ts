@@ -41,7 +41,7 @@ export const serverReports = defineCollection({
   subject: 'account',
   schema: z.object({ json: z.string(), signature: z.instanceof(Uint8Array) }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export interface ReportedServer extends Report {

@@ -1,26 +1,37 @@
 /**
- * `nodes.join`: replaces the unused account of a fresh install with a copy from another computer. The copy is made beside the
- * store, and the node's next start swaps it in. Invariant: an account that holds data is replaced only with `merge`.
+ * Replaces the unused account of a fresh install with a copy from another computer (`nodes.join`) or from a backup. The copy is made
+ * beside the store, and the node's next start swaps it in. Invariant: an account that holds data is replaced only with `merge`.
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { BEFORE_PAIRING, finishStaging } from '../../account/backup/staged-restore.ts'
+import { phraseMatchesAccount } from '../../account/identity/roots.ts'
 import { makeFolder } from '../../adapters/durable-file.ts'
 import type { Feature } from '../../base/feature.ts'
 import { requireOwnComputer } from '../../base/own-computer.ts'
+import type { firstRun } from '../../contract/api/first-run.ts'
 import type { joining } from '../../contract/api/nodes.ts'
 import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Input, Output } from '../../contract/method.ts'
+import type { Handlers, Input, Output } from '../../contract/method.ts'
+import { parsePhrase } from '../../crypto/phrase.ts'
 import type { Dispatch } from '../../dispatch/dispatch.ts'
 import type { MailNetwork } from '../../ports/mail.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
 import { createLock } from '../../util/lock.ts'
 import { internalApi } from '../internal-api.ts'
+import type { StageRestore } from '../restore/stage-type.ts'
 import type { StoreWith } from '../storage/store.ts'
 
 type JoinRequest = Input<(typeof joining)['nodes.join']>
 type JoinEvent = Output<(typeof joining)['nodes.join']>
+type Restore = (typeof firstRun)['first-run.restore']
+
+/** The sign-in link that the caller was promised. `isProof`: they had proved that they own this computer. */
+export interface PromisedLink {
+  secret: string
+  isProof: boolean
+}
 
 /** Holds the copy until it is complete, so that an interrupted one can resume. */
 const STAGE = 'joining'
@@ -39,23 +50,33 @@ const SETUP_EVENTS = ['account.created', 'device.granted', 'device.renamed']
 const RESTART_DELAY_MS = 300
 
 export interface AccountReplacement extends Feature<typeof joining> {
-  /** Resolves when the node must restart, with the secret of the sign-in link that the caller was promised. */
-  readonly replaced: Promise<string>
+  /** Resolves when the node must restart. */
+  readonly replaced: Promise<PromisedLink>
+  /** The caller must have checked the proof. */
+  readonly restore: Handlers<typeof firstRun>['first-run.restore']
 }
 
 export function createAccountReplacement(
   store: StoreWith<'accountDeps' | 'after' | 'config' | 'migrations' | 'reader'>,
-  { mail, instance, dispatch }: { mail: MailNetwork; instance: Did; dispatch(): Dispatch },
+  {
+    mail,
+    instance,
+    dispatch,
+    stageRestore,
+  }: { mail: MailNetwork; instance: Did; dispatch(): Dispatch; stageRestore: StageRestore },
 ): AccountReplacement {
   const { config, reader } = store
   const { keychain, clock, random, device } = store.accountDeps
-  const replaced = Promise.withResolvers<string>()
+  const replaced = Promise.withResolvers<PromisedLink>()
   const stopping = new AbortController()
   const exclusive = createLock()
   let attempt: AbortController | undefined
   let isStaged = false
 
-  async function assertUnused(account: Did, { discardProfile, merge }: JoinRequest): Promise<void> {
+  async function assertUnused(
+    account: Did,
+    { discardProfile, merge }: Pick<JoinRequest, 'discardProfile' | 'merge'>,
+  ): Promise<void> {
     const hasOthers = (await reader.all('SELECT id FROM account LIMIT 2')).length > 1
     if (merge && !hasOthers) return
     const call = internalApi(dispatch(), account)
@@ -74,7 +95,6 @@ export function createAccountReplacement(
   }
 
   async function stage(account: Did, request: JoinRequest, tell: (event: JoinEvent) => void, signal: AbortSignal): Promise<void> {
-    if (isStaged) throw new VivimError('conflict', 'The account is already copied. Restart VIVIM to open it.')
     await assertUnused(account, request)
     const { joinStore } = await import('../join.ts')
     const folder = join(config.dataDirectory, STAGE)
@@ -103,33 +123,67 @@ export function createAccountReplacement(
     )
     if (!joined) throw new VivimError('internal')
     await finishStaging(config.dataDirectory, folder, `${BEFORE_PAIRING}${clock.now()}`, request.merge)
+    tell({ event: 'done', data: { ...joined, ...restartSoon(false) } })
+  }
+
+  async function restore(
+    account: Did,
+    { phrase, path, merge }: Input<Restore>,
+    tell: (event: Output<Restore>) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const check = (): Promise<void> => assertUnused(account, { discardProfile: true, merge })
+    await check()
+    // That would replace the library with an empty one.
+    if (path === undefined && phraseMatchesAccount(parsePhrase(phrase), account)) throw new VivimError('already-there')
+    const onProgress = (done: number, total: number): void => tell({ event: 'restoring', data: { done, total } })
+    const parts = { dataDirectory: config.dataDirectory, phrase, keychain, clock, random, device, onProgress, signal }
+    // The user may have added something during the restore.
+    const { account: did } = await stageRestore(parts, path, merge, check)
+    tell({ event: 'done', data: { did, ...restartSoon(true) } })
+  }
+
+  function restartSoon(isProof: boolean): { previousInstance: Did; link: string } {
     isStaged = true
     const secret = Buffer.from(random(32)).toString('base64url')
-    tell({ event: 'done', data: { ...joined, previousInstance: instance, link: `/#link=${secret}` } })
-    store.after(RESTART_DELAY_MS, () => replaced.resolve(secret))
+    store.after(RESTART_DELAY_MS, () => replaced.resolve({ secret, isProof }))
+    return { previousInstance: instance, link: `/#link=${secret}` }
+  }
+
+  /** Streams the events of `work`. A later attempt cancels it. */
+  async function* attempted<Event>(
+    left: AbortSignal,
+    work: (tell: (event: Event) => void, signal: AbortSignal) => Promise<void>,
+  ): AsyncIterable<Event> {
+    const own = new AbortController()
+    attempt?.abort()
+    attempt = own
+    const signal = AbortSignal.any([left, stopping.signal, own.signal])
+    const events = createAsyncQueue<Event>(100, 'drop-oldest')
+    const staging = exclusive(async () => {
+      if (isStaged) throw new VivimError('conflict', 'The account is already copied. Restart VIVIM to open it.')
+      await work(events.put, signal)
+    })
+    staging.then(events.end, events.end)
+    try {
+      yield* events.read()
+      await staging
+    } catch (error) {
+      throwIfCancelled(signal)
+      throw error
+    } finally {
+      own.abort()
+    }
   }
 
   return {
     replaced: replaced.promise,
+    restore: (request, call) =>
+      attempted<Output<Restore>>(call.signal, (tell, signal) => restore(call.account, request, tell, signal)),
     handlers: {
       async *'nodes.join'(request, call) {
         requireOwnComputer(call, config)
-        const own = new AbortController()
-        attempt?.abort()
-        attempt = own
-        const signal = AbortSignal.any([call.signal, stopping.signal, own.signal])
-        const events = createAsyncQueue<JoinEvent>(100, 'drop-oldest')
-        const staging = exclusive(() => stage(call.account, request, events.put, signal))
-        staging.then(events.end, events.end)
-        try {
-          yield* events.read()
-          await staging
-        } catch (error) {
-          throwIfCancelled(signal)
-          throw error
-        } finally {
-          own.abort()
-        }
+        yield* attempted<JoinEvent>(call.signal, (tell, signal) => stage(call.account, request, tell, signal))
       },
     },
     stop() {

@@ -8,10 +8,10 @@ import type { Groups } from '../../library/projects/index.ts'
 
 /** What merging needs of each of the two nodes. */
 export interface MergeSide {
-  readonly context: ContextWith<'blobs' | 'clock' | 'keysOf' | 'reader' | 'records'>
+  readonly context: ContextWith<'blobs' | 'caches' | 'clock' | 'keysOf' | 'reader' | 'records' | 'sharedRows' | 'writer'>
   readonly account: OpenAccount
   readonly library: Library
-  readonly jobs: Pick<ImportJobs, 'receive'>
+  readonly jobs: Pick<ImportJobs, 'receive' | 'undo'>
   readonly scopeOf: ScopeOf
   readonly call: ApiCall
   groupsOf(account: number): Promise<Groups>

@@ -6,6 +6,7 @@ import { diskError, makeFolder } from '../../adapters/durable-file.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { recoverStore } from './recover.ts'
 import { type RestoreDeps, type Restored, restoreBackup } from './restore.ts'
 
@@ -19,7 +20,6 @@ export async function stageRestore(
   backup: string | undefined,
   merges = false,
 ): Promise<Restored | undefined> {
-  const { arriving } = restoreStages(parts.dataDirectory)
   await makeFolder(parts.dataDirectory)
   const lock = await lockDirectory(parts.dataDirectory)
   try {
@@ -28,21 +28,35 @@ export async function stageRestore(
         'store-exists',
         'This node has several accounts, so it cannot be merged. Restore into another directory.',
       )
+    return (await stageBeside(parts, backup, merges)).restored
+  } finally {
+    // Preserve the current store's unclean-shutdown marker.
+    await lock.release(!lock.unclean)
+  }
+}
+
+/** Like {@link stageRestore}, for a caller that holds the directory's lock. If `beforeFinishing` throws, nothing is staged. */
+export async function stageBeside(
+  parts: RestoreDeps,
+  backup: string | undefined,
+  merges: boolean,
+  beforeFinishing?: () => Promise<void>,
+): Promise<{ account: Did; restored: Restored | undefined }> {
+  const { arriving } = restoreStages(parts.dataDirectory)
+  try {
     await rm(arriving, { recursive: true, force: true })
     await makeFolder(arriving)
-    if (backup === undefined) await recoverStore(arriving, parts.phrase, parts)
     const restored = backup === undefined ? undefined : await restoreBackup(backup, { ...parts, dataDirectory: arriving })
+    const account = restored?.account ?? (await recoverStore(arriving, parts.phrase, parts)).did
+    await beforeFinishing?.()
     const time = new Date(parts.clock.now()).toISOString().slice(0, 19).replaceAll(':', '-')
     // Honor a cancellation that arrived after the last byte was unpacked.
     if (parts.signal?.aborted) throw new VivimError('cancelled')
     await finishStaging(parts.dataDirectory, arriving, `before-restore-${time}`, merges)
-    return restored
+    return { account, restored }
   } catch (error) {
     await rm(arriving, { recursive: true, force: true })
     throw diskError(error)
-  } finally {
-    // Preserve the current store's unclean-shutdown marker.
-    await lock.release(!lock.unclean)
   }
 }
 

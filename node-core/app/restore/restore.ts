@@ -21,7 +21,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
-import { closeLinksQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { holdSharesQuery, markRestoredQueries } from '../../social/reconcile/tables.ts'
 import { tableFates } from '../migrations.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
 import { unpackAccount } from './restore-account.ts'
@@ -131,7 +131,7 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 /** Resets state that must not survive a restore: the device, sync cursors, and the tables that declare so. */
 export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
-    for (const { sql, parameters } of [...markRestoredQueries(created), closeLinksQuery]) await tx.run(sql, parameters)
+    for (const { sql, parameters } of [...markRestoredQueries(created), holdSharesQuery]) await tx.run(sql, parameters)
     for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)

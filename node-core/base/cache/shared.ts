@@ -21,6 +21,7 @@ export function createSharedCache<T>(
   const changed = context.sharedRows.define<T>({
     name,
     isMinor,
+    keyOf,
     keys: async (account) => (keyOf ? (await cache.list(account, { limit: FIRST_VALUES })).items.map(keyOf) : []),
     read: cache.get,
     write: (account, key, value) => (value === undefined ? cache.delete(account, key) : cache.put(account, key, value)),

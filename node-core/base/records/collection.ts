@@ -7,13 +7,14 @@ import type { BlobId } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { SourceRule } from '../source-rule.ts'
 import type { SubjectRule } from '../subjects.ts'
-import type { MergeRule } from './merge.ts'
+import type { Highest, MergeRule } from './merge.ts'
 import type { RepeatRule } from './repeat-rule.ts'
 
 /** The part of a batch that a repeat rule may use. */
 interface RepeatBatch {
   get<T>(collection: Collection<T>, key: string): Promise<T | undefined>
   put<T>(collection: Collection<T>, key: string, value: T): void
+  delete<T>(collection: Collection<T>, key: string): void
 }
 
 export interface Collection<T> {
@@ -38,15 +39,17 @@ export interface Collection<T> {
    * A computer that has seen the deletion can write the record again. Each deleted key leaves a small record behind.
    */
   readonly deletionWins?: true
-  /** Which of the changes since the backup `vivim restore --merge` repeats. */
-  readonly repeated: RepeatRule<NoInfer<T>, RepeatBatch>
+  /** Which of the changes since the backup `vivim restore --merge` repeats. Required unless the merge rule implies it. */
+  readonly repeated?: RepeatRule<NoInfer<T>, RepeatBatch>
 }
 
 const declared: Collection<unknown>[] = []
 /** The collections that the modules loaded so far have defined. */
 export const declaredCollections: readonly Collection<unknown>[] = declared
 
-export function defineCollection<T>(collection: Collection<T>): Collection<T> {
+type RepeatDeclared<T> = { repeated: NonNullable<unknown> } | { deletionWins: true } | { merge: Highest<T> }
+
+export function defineCollection<T>(collection: Collection<T> & RepeatDeclared<NoInfer<T>>): Collection<T> {
   declared.push(collection)
   return collection
 }

@@ -27,7 +27,7 @@ const MAX_FIELDS = 1200
 const DEVICE_CHARACTERS = 8
 
 const nameOf = (text: string | Uint8Array): string => hash('sha256', text, 'base64url').slice(0, 8)
-const covers = (a: Vector = {}, b: Vector = {}): boolean => Object.entries(b).every(([device, n]) => (a[device] ?? 0) >= n)
+export const covers = (a: Vector = {}, b: Vector = {}): boolean => Object.entries(b).every(([device, n]) => (a[device] ?? 0) >= n)
 const isAhead = (a: Vector | undefined, b: Vector | undefined): boolean => covers(a, b) && !covers(b, a)
 
 function join(a: Vector = {}, b: Vector = {}): Vector {

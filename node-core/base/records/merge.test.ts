@@ -17,7 +17,6 @@ const profiles = defineCollection({
   schema,
   merge: byField<z.output<typeof schema>>({ isLocked: either, isListed: both }),
   deletionWins: true,
-  repeated: false,
 })
 /** Writes as releases up to 0.7.0 do. */
 const asReleased = defineCollection({
@@ -26,7 +25,7 @@ const asReleased = defineCollection({
   subject: 'person',
   schema,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 function computerOf(store: TestStore) {

@@ -31,11 +31,15 @@ export const either = <T extends boolean | undefined>(older: T, newer: T): T => 
 /** False wins, and so does no value. */
 export const both = <T extends boolean | undefined>(older: T, newer: T): T => (older ? newer : older)
 
+/** Marked, because a restore derives what it repeats from it. */
+export interface Highest<T> {
+  (older: T, newer: T): T
+  isHighest: true
+}
+
 /** The value with the higher rank wins, and the last writer in a tie. */
-export const highest =
-  <T>(rank: (value: T) => number | string): Combine<T> =>
-  (older, newer) =>
-    rank(older) > rank(newer) ? older : newer
+export const highest = <T>(rank: (value: T) => number | string): Highest<T> =>
+  Object.assign((older: T, newer: T) => (rank(older) > rank(newer) ? older : newer), { isHighest: true } as const)
 
 /** The value of the version that changed a field. `stricter` decides if both may have. */
 export const pickField = <V>(changed: ChangedBy, older: V, newer: V, stricter: Combine<V> = lastWriter): V =>

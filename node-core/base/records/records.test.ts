@@ -23,7 +23,7 @@ const limits = defineCollection({
   sort: ({ n }) => n,
   blobs: ({ blob }) => (blob ? [blob] : []),
   merge: (older, newer) => (older.n < newer.n ? older : newer),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 const recordsOf = ({ reader, account, keys, writer }: TestStore) =>
   createRecords({ reader, account: account.id, keys: () => keys, append: writer.append })

@@ -7,11 +7,26 @@ export type FollowUp = (
   call: <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<unknown>,
 ) => Promise<unknown>
 
+/** Why the backup's values stay. */
+type Reason =
+  /** They record work or delivery, and decide nobody's access. */
+  | 'bookkeeping'
+  /** They change only what the user sees. */
+  | 'preference'
+  /** A copy could give someone access. */
+  | 'grant'
+  | 'key'
+  /** `social/membership` holds the group until its members have confirmed the list. */
+  | 'member list'
+  /** `library/projects/carry-over.ts` repeats what is private, also into another account. */
+  | 'carried over'
+
 /**
- * Only restrictions are repeated. Grants, keys, member lists and the outbox never are.
- * - `false`: the backup's records stay. Private rules reach any account's library, through `library/projects/carry-over.ts`.
- * - `'merged'`: each record of the replaced store is added, or combined with the backup's by the collection's `merge`.
+ * Only restrictions are repeated. A collection with `deletionWins` repeats its deletions, whatever its rule.
+ * - `'combined'`: each record that the backup holds is combined with the replaced store's by the collection's `merge`. This is the
+ *   default for `highest`.
+ * - `'merged'`: the same, and records that the backup lacks are added.
  * - A function gets each record of the replaced store, and writes what must hold in the restored one.
  */
 export type RepeatRule<T, Batch> =
-  false | 'merged' | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']
+  Reason | 'combined' | 'merged' | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']

@@ -14,7 +14,7 @@ type Excerpt = z.output<typeof schema>
 const keeping = { conversations: ({ from }: Excerpt) => from }
 const erasing = { ...keeping, withoutText: (one: Excerpt) => (one.text ? { ...one, text: '' } : one) }
 const collectionOf = (name: string, source: SourceRule<Excerpt>) =>
-  defineCollection({ name, source, subject: 'none', schema, merge: lastWriter, repeated: false })
+  defineCollection({ name, source, subject: 'none', schema, merge: lastWriter, repeated: 'bookkeeping' })
 const titles = collectionOf('test.title', erasing)
 const sent = collectionOf('test.sent', { conversations: () => expect.unreachable('A sweep reads only what it may erase.') })
 

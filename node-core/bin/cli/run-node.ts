@@ -10,7 +10,7 @@ export interface Running extends OpenedNode {
   readonly config: Config
   /** Empty without a port. */
   readonly url: string
-  /** Pairing has replaced the account with which the node started. */
+  /** Pairing or a restore has replaced the account with which the node started. */
   readonly isPaired: boolean
 }
 
@@ -35,13 +35,13 @@ export async function runNode(
 ): Promise<{ end: End; unsent: number }> {
   const { port, network } = options
   let { overrides, wishes } = options
-  let secret: string | undefined
+  let link: Awaited<VivimNode['replaced']> | undefined
   for (; ; wishes = { ...wishes, again: true }) {
     const config = context.config(overrides)
     const opened = await context.open(config, wishes)
     await using node = opened.node
-    const isPaired = secret !== undefined
-    if (secret) node.acceptLink(secret)
+    const isPaired = link !== undefined
+    if (link) node.acceptLink(link)
     await options.prepare?.(node, isPaired)
     let url: string
     try {
@@ -59,8 +59,8 @@ export async function runNode(
     } finally {
       await removeAddress(config.dataDirectory)
     }
-    // The browser that paired waits at the same address, with the secret of its next sign-in link.
-    secret = await node.replaced
+    // The browser that paired or restored waits at the same address, with the secret of its next sign-in link.
+    link = await node.replaced
     if (url) overrides = { ...overrides, port: new URL(url).port || config.port }
   }
 }

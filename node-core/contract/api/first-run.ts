@@ -1,7 +1,7 @@
 /** Securing an account from a browser on the node's own computer: the recovery phrase, and a folder for backups. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { nothing, time } from './fields.ts'
+import { bytes, did, nothing, time } from './fields.ts'
 
 /** The methods are POSTs even where they only read, because browsers then always send the Origin header. */
 const method = { kind: 'json', callers: 'session', capability: 'admin' } as const
@@ -55,6 +55,7 @@ export const firstRun = defineMethods({
       path,
       parent: path.nullable(),
       folders: z.array(z.object({ name: z.string(), path })),
+      backups: z.array(z.object({ name: z.string(), path })).describe('Up to 50 backup files, newest first.'),
       places: z.array(z.object({ name: z.string(), path })).describe('The home folder and other disks.'),
     }),
     errors: ['not-found'],
@@ -83,6 +84,45 @@ export const firstRun = defineMethods({
     input: z.strictObject({ path, phrase }),
     output: z.object({ created: time }),
     errors: ['not-found', 'backup-damaged', 'backup-of-damage', 'phrase-invalid', 'phrase-mismatch'],
+  },
+  'first-run.restore': {
+    ...method,
+    kind: 'events',
+    http: 'POST /api/v1/first-run/restore',
+    summary:
+      'Replaces this node’s unused account with a backup on its computer, and restarts. A failure changes nothing. Needs a ' +
+      'fresh proof. A home server refuses it.',
+    input: z.strictObject({
+      phrase,
+      path: path.optional().describe('A backup, or a folder of them. Without it, the account comes back without its data.'),
+      merge: z
+        .boolean()
+        .default(false)
+        .describe('Replaces an account that is in use, and merges it as “vivim restore --merge” does.'),
+    }),
+    output: z.discriminatedUnion('event', [
+      z.object({ event: z.literal('restoring'), data: z.object({ done: bytes, total: bytes }) }),
+      z.object({
+        event: z.literal('done'),
+        data: z.object({
+          did,
+          previousInstance: did.describe('The node has restarted when `auth.challenge` names another audience.'),
+          link: z.string().describe('A sign-in link’s path and fragment. It works once the node has restarted.'),
+        }),
+      }),
+    ]),
+    errors: [
+      ...([
+        'store-exists',
+        'already-there',
+        'conflict',
+        'not-found',
+        'storage-full',
+        'phrase-invalid',
+        'phrase-mismatch',
+      ] as const),
+      ...(['backup-damaged', 'backup-incomplete', 'backup-too-new'] as const),
+    ],
   },
   'first-run.back-up': {
     ...method,

@@ -21,5 +21,5 @@ export const starred = defineCollection<z.output<typeof star>>({
   group: ({ target }) => conversationOf(target),
   sort: ({ time }) => time,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'preference',
 })

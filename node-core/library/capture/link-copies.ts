@@ -26,7 +26,7 @@ const linkCopies = defineCollection({
   subject: 'library',
   schema: z.object({ site: z.enum(chatSites), time: z.number() }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** Each costs a search after every import from its site. */

@@ -14,7 +14,7 @@ const refusedLinks = defineCollection({
   subject: 'library',
   schema: refusedLink,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 const MAX_LINKS = 100

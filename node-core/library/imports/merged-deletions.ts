@@ -15,7 +15,7 @@ export const mergedDeletions = defineCollection({
   subject: 'library',
   schema: did,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
 
 export async function readMergedDeletions(

@@ -15,7 +15,7 @@ const declined = defineCollection<boolean>({
   subject: 'account',
   schema: z.boolean(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'preference',
 })
 
 interface ModelsDeps {

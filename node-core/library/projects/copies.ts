@@ -10,7 +10,7 @@ export const copyOriginals = defineCollection<string[]>({
   subject: 'library',
   schema: z.array(z.string()),
   merge: (older, newer) => [...new Set([...older, ...newer])],
-  repeated: false,
+  repeated: 'merged',
 })
 
 export async function recordOriginals(batch: RecordBatch, copy: string, originals: readonly string[]): Promise<void> {

@@ -16,7 +16,7 @@ export const closedDownloads = defineCollection({
   subject: 'library',
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
 
 /**
@@ -29,7 +29,7 @@ export const uploaders = defineCollection({
   subject: 'library',
   schema: z.object({ name: z.string(), import: z.string() }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'grant',
 })
 
 const selectItems = (imports: string): string => `SELECT i.import, i.conversation FROM import_item i

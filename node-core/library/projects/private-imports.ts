@@ -18,7 +18,7 @@ const running = defineCollection({
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'carried over',
 })
 
 type Context = ContextWith<'keysOf' | 'reader' | 'records'>

@@ -3,7 +3,7 @@
  * its repository, folder or service, so all of the account's computers derive them alike.
  */
 import { z } from 'zod'
-import { both, byField, defineCollection, either } from '../../base/records/index.ts'
+import { both, byField, type Collection, defineCollection, either } from '../../base/records/index.ts'
 import { projectRules } from '../../contract/api/library/projects.ts'
 
 const settings = z.object({
@@ -43,7 +43,7 @@ export const projectSettings = defineCollection<Settings>({
       ...((older.rule === 'private' || newer.rule === 'private') && { rule: 'private' }),
     }),
   },
-  repeated: false,
+  repeated: 'carried over',
 })
 
 const choice = z.object({
@@ -59,7 +59,7 @@ const choice = z.object({
 export type Choice = z.output<typeof choice>
 
 /** By conversation id. It outlives the conversation, so it holds when that is imported again. */
-export const conversationChoices = defineCollection<Choice>({
+export const conversationChoices: Collection<Choice> = defineCollection<Choice>({
   name: 'projects.conversation',
   source: 'none',
   subject: 'library',
@@ -70,7 +70,13 @@ export const conversationChoices = defineCollection<Choice>({
     const byUpload = (older.private || newer.private) && [older, newer].every((one) => !one.private || one.byUpload)
     return { ...rest, private: older.private || newer.private, ...(byUpload && { byUpload }) }
   },
-  repeated: false,
+  async repeated(batch, id, later) {
+    // A rule about a conversation that is not in the library cannot be carried over.
+    const restored = await batch.get(conversationChoices, id)
+    if (later.private && !restored?.private)
+      batch.put(conversationChoices, id, { ...restored, private: true, byUpload: later.byUpload })
+    return undefined
+  },
 })
 
 /** By question id: whether what was asked about is private. */
@@ -80,7 +86,7 @@ export const privateAnswers = defineCollection<boolean>({
   subject: 'library',
   schema: z.boolean(),
   merge: either,
-  repeated: false,
+  repeated: 'carried over',
 })
 
 const folderFacts = z.object({
@@ -98,7 +104,7 @@ export const foundFolders = defineCollection<FolderFacts>({
   subject: 'library',
   schema: folderFacts,
   merge: (older, newer) => ({ ...newer, ...older }),
-  repeated: false,
+  repeated: 'carried over',
 })
 
 const repository = z.object({
@@ -138,5 +144,5 @@ export const foundRepositories = defineCollection<Repository>({
   subject: 'library',
   schema: repository,
   merge: (older, newer) => (older.remote || (older.folder && !newer.remote) ? older : newer),
-  repeated: false,
+  repeated: 'carried over',
 })

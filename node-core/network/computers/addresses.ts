@@ -34,7 +34,7 @@ export const homeAddresses = defineCollection({
   subject: 'account',
   schema: z.object({ json: z.string(), signature: z.instanceof(Uint8Array) }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** Undefined unless that node has signed its record. */

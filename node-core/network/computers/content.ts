@@ -28,7 +28,7 @@ export const sentConversations = defineCollection({
   schema: z.object({ to: did, conversation: conversationId, parts: z.array(bytes), files: z.array(blobId) }),
   group: ({ to }) => to,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 type Load = Pick<Update, 'parts' | 'pieces'>

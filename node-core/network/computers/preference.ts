@@ -21,7 +21,7 @@ const preferences = defineCollection({
   subject: 'account',
   schema: z.object({ device: did.nullable(), instance: did.optional() }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 const KEY = 'home'
 

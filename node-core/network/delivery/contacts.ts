@@ -45,7 +45,7 @@ export const savedCards = defineCollection({
   subject: 'none',
   schema: storedSchema,
   merge: (older, newer) => toStored(mergeCards(fromStored(older), fromStored(newer))),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export type Contacts = ReturnType<typeof createContacts>

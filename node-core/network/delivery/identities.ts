@@ -42,7 +42,7 @@ const homes = defineCollection<Home>({
   subject: 'account',
   schema: homeSchema,
   merge: (older, newer) => ({ ...newer, loser: older, ...(older.term >= newer.term && { term: older.term, isOutranked: true }) }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 const HOME = 'home'
 /** A revoked computer's old claim wins when its changes are brought back. The current key is then in the claim that lost. */
@@ -55,7 +55,7 @@ const keyPairs = defineCollection({
   subject: 'none',
   schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'key',
 })
 
 export const identityCollections = [homes, keyPairs]

@@ -26,7 +26,7 @@ export const computerRecords = defineCollection({
   subject: 'account',
   schema: listingSchema,
   merge: (older, newer) => ({ ...older, ...newer }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 const isComputer = (grant: Grant | undefined): boolean =>

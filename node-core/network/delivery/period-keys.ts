@@ -35,7 +35,7 @@ const announcedPeriods = defineCollection({
   subject: 'none',
   schema: periodsSchema,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'key',
 })
 
 /** `epoch` is the `Credentials` epoch in which this computer made the key. A copy of another computer's key has none. */

@@ -35,7 +35,7 @@ export const setups = defineCollection<Setup>({
   subject: 'account',
   schema: setupSchema,
   merge: mergeSetups,
-  repeated: false,
+  repeated: 'key',
 })
 export const SETUP = 'setup'
 export const MAILBOXES = 2

@@ -38,7 +38,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: callSettings,
   merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),
-  repeated: false,
+  repeated: 'merged',
 })
 
 type InputOf<Name extends keyof typeof calls> = z.output<(typeof calls)[Name]['input']>

@@ -25,7 +25,6 @@ const links = defineCollection({
   schema: z.object({ circle: circleId, since: count.optional(), from: time, expires: time }),
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
 
 const withoutLink = (circle: StoredCircle, since: number | undefined): StoredCircle => ({

@@ -18,7 +18,6 @@ export const phoneMembers = defineCollection({
   group: ({ circle }) => circle,
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
 const keyOf = (circle: string, who: string): string => `${circle} ${who}`
 

@@ -2,9 +2,17 @@
 
 import { z } from 'zod'
 import type { Deletions } from '../../base/deletions.ts'
-import { defineCollection, highest, lastWriter, type RecordBatch, type RecordReader } from '../../base/records/index.ts'
+import {
+  type Collection,
+  defineCollection,
+  highest,
+  lastWriter,
+  type RecordBatch,
+  type RecordReader,
+  whenDeletionIsRepeated,
+} from '../../base/records/index.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
@@ -55,14 +63,24 @@ export interface CirclesDeps {
   anonymousRoute: AnonymousRoute
 }
 
-export const circles = defineCollection({
+export const circles: Collection<StoredCircle> = defineCollection<StoredCircle>({
   name: 'circles.circle',
   source: 'none',
   subject: { circle: 'key' },
   schema: storedCircle,
   merge: circleRule,
   deletionWins: true,
-  repeated: false,
+  async repeated(batch, circle, later) {
+    const restored = await batch.get(circles, circle)
+    const removed = later.members.filter(({ id, state, version }) => {
+      const before = restored && findMember(restored, id)
+      return state === 'removed' && before && before.state !== 'removed' && before.version < version
+    })
+    // The list itself is not copied. Where the account may not remove anyone, the hold brings the removal.
+    return async (call) => {
+      for (const { id: who } of removed) await call('circles.remove', { circle, who }).catch(ignoreErrors())
+    }
+  },
 })
 
 /** Old keys are kept, because a post may arrive days after it was encrypted. */
@@ -73,7 +91,7 @@ export const epochKeys = defineCollection({
   schema: z.object({ circle: circleId, key: symmetricKey, signed: statement.optional() }),
   group: ({ circle }) => circle,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'key',
 })
 export const epochName = (circle: string, epoch: string): string => `${circle}/${epoch}`
 
@@ -85,7 +103,7 @@ export const joinProofs = defineCollection({
   schema: z.object({ circle: circleId, proof: statement }),
   group: ({ circle }) => circle,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'member list',
 })
 
 const invitation = invitationBody.extend({ id: circleId, from: did, time, accepted: z.boolean() })
@@ -97,7 +115,6 @@ export const invitations = defineCollection({
   schema: invitation,
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
 
 /** `epoch` and the register's `version` are the latest that the sender, `by`, knew. */
@@ -110,7 +127,7 @@ export const waitingChanges = defineCollection({
   schema: waitingChange,
   group: ({ circle }) => circle,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'member list',
 })
 
 /** Lets a person whom the account invited read its own posts from before their `since`: from a time, and up to an epoch. */
@@ -122,7 +139,6 @@ export const postGrants = defineCollection({
   group: ({ circle }) => circle,
   merge: highest(({ from }) => from),
   deletionWins: true,
-  repeated: false,
 })
 export const grantName = (circle: string, who: string): string => `${circle}/${who}`
 export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who: Did, from: number): void =>
@@ -135,7 +151,7 @@ export const formerCircles = defineCollection({
   subject: { circle: 'key' },
   schema: did,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'member list',
 })
 
 /** By the id of a circle that the account deleted: the removal that each person was sent, for those who lose it in a restore. */
@@ -145,7 +161,7 @@ export const deletedCircles = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ nonce: invitationBody.shape.nonce, versions: z.record(z.string(), count) }),
   merge: (older, newer) => ({ ...newer, versions: { ...older.versions, ...newer.versions } }),
-  repeated: false,
+  repeated: 'merged',
 })
 
 /** The highest wins. The hash decides between lists that two of the owner's computers gave the same version. */
@@ -158,7 +174,6 @@ export const pinLists = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ list: pinsStatement.schema, signed: statement }),
   merge: highest(({ list }) => pinRank(list)),
-  repeated: false,
 })
 
 /** By circle id: how many posts the owner held for this account when it joined. */
@@ -168,7 +183,7 @@ export const expectedPosts = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ posts: count, time }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
@@ -241,3 +256,4 @@ export async function forgetCircle(batch: RecordBatch, id: string): Promise<void
   for (const { key } of await batch.all(joinProofs, id)) batch.delete(joinProofs, key)
   await forgetAnonymous(batch, id)
 }
+whenDeletionIsRepeated(circles, forgetCircle)

@@ -114,7 +114,7 @@ export function createJoining(deps: DeltaChatDeps, admission: Admission, request
     if (token.answers >= MAX_ANSWERS) throw new Refusal('replayed')
     const share = terms?.share && token.answers === 0 ? await sharing.phoneShare(account, terms.share) : undefined
     // Stakeholders are asked again when the audience grows, which happens only after the join.
-    if (terms?.share && share && !share.hasStakeholders && !share.isPublic) {
+    if (terms?.share && share && !share.hasStakeholders && !share.isPublic && !share.isOnRestoreHold) {
       token.early ??= { share: terms.share, mail: mailIdOf(id, 'early'), edition: share.edition, time: clock.now() }
       await save(account, { id, token })
       const { draft } = await shareMails(token.early.mail, share, token.language)

@@ -29,7 +29,7 @@ export const identities = defineCollection<Identity>({
   subject: 'account',
   schema: identity,
   merge: (older, newer) => (older.accountKey === newer.accountKey ? older : { ...newer, loser: older }),
-  repeated: false,
+  repeated: 'key',
 })
 export const storedIdentity = (records: Records): Promise<Identity | undefined> =>
   records.cached([identities], SELF, () => records.get(identities, SELF))
@@ -43,7 +43,7 @@ export const ownAddresses = defineCollection<Addresses>({
   subject: 'account',
   schema: addresses,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /**
@@ -56,7 +56,7 @@ export const keptEpochs = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'key',
 })
 
 const earlyShare = z.object({ share: z.string(), mail: z.string(), edition: z.string(), time })
@@ -94,7 +94,6 @@ export const tokens = defineCollection<Token>({
   schema: token,
   merge: (older, newer) => (!newer.used && (older.used || (older.address && older.address !== newer.address)) ? older : newer),
   deletionWins: true,
-  repeated: false,
 })
 
 /** For the link with which a phone has joined. One that belongs to no invite is erased. */
@@ -156,7 +155,7 @@ export const peers = defineCollection<Peer>({
   group: ({ fingerprint }) => fingerprint,
   // A removal wins over a concurrent change.
   merge: (older, newer) => ({ ...newer, isFriend: older.isFriend && newer.isFriend, own: older.own && newer.own }),
-  repeated: false,
+  repeated: 'combined',
 })
 export const allPeers = (records: Records): Promise<Peer[]> =>
   records.cached([peers], 'all', async () => (await records.all(peers)).map(({ value }) => value))
@@ -198,7 +197,7 @@ export const mails = defineCollection<MailRecord>({
   schema: mail,
   group: ({ peer: who, id, kind }) => (kind === 'other' ? undefined : mailKey(who, id)),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** The mails that carried a post, reply or chat message, oldest first. */
 export const mailsOf = async (records: RecordReader, who: string, id: string): Promise<MailRecord[]> =>
@@ -235,7 +234,7 @@ export const pendingItems = defineCollection<PendingItem>({
   schema: pendingItem,
   group: ({ peer: who }) => who,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By `mailKey` of the outbox's id: a message that is not known to have arrived. Release 0.4.0 did not note its `items`. */
@@ -246,7 +245,7 @@ export const unconfirmed = defineCollection({
   schema: z.object({ peer: did, time, items: z.array(z.string()).optional() }),
   group: ({ peer: who }) => who,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By peer: a share that went out before the key, and is sent again at `due` unless it was seen. */
@@ -256,7 +255,7 @@ export const earlyShares = defineCollection({
   subject: 'none',
   schema: z.object({ share: z.string(), mail: z.string(), due: time }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By Message-ID: what an own phone was told of. */
@@ -274,5 +273,5 @@ export const announcements = defineCollection<Announcement>({
   subject: 'none',
   schema: announcement,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })

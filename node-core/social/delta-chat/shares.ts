@@ -77,7 +77,9 @@ export function createShares(deps: DeltaChatDeps, withdraw: FormerChats) {
     if (!(await sharing.authorize(account, id, peer.id, 'view')).allowed) return undefined
     const share = await sharing.phoneShare(account, id)
     // A public share stays with those who had it. Nobody else would get its revocation.
-    return share?.isPublic && !(await sharing.recipients(account, id)).includes(peer.id) ? undefined : share
+    return (share?.isPublic || share?.isOnRestoreHold) && !(await sharing.recipients(account, id)).includes(peer.id)
+      ? undefined
+      : share
   }
 
   const save = ({ session, peer }: Sending, copy: MailRecord, change: Partial<MailRecord>): Promise<void> =>

@@ -17,7 +17,7 @@ const origins = defineCollection({
   subject: 'account',
   schema: z.array(z.string()),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** Tells Fediverse followers that the account has moved from the address `from`. @since 0.1.0 */
 export const movedMessage = defineMessage('federation.moved', 'public', z.object({ from: z.string() }))

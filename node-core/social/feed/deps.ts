@@ -51,6 +51,7 @@ export interface FeedDeps extends FeedServices {
     | 'clock'
     | 'failed'
     | 'onCommit'
+    | 'problems'
     | 'random'
     | 'records'
     | 'scheduler'

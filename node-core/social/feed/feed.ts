@@ -2,6 +2,7 @@
 
 import type { Feature } from '../../base/feature.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
+import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
 import { HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -31,6 +32,7 @@ import { createRecent } from './recent.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, mutedThreads, type ReactionKind } from './responses.ts'
+import { restoredReplies } from './restored-replies.ts'
 import { groupOf, isClosed, refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { feedSearchSources } from './search.ts'
@@ -46,7 +48,10 @@ const PULL_WAIT_MS = 1000
 const MAX_PULLS = 50
 const THREAD_PAGE = 50
 
-export function createFeed(context: FeedDeps['context'], services: FeedServices): Feed & Feature<typeof feed> {
+export function createFeed(
+  context: FeedDeps['context'],
+  services: FeedServices,
+): Feed & Feature<typeof feed & Pick<typeof restoredLinks, 'shares.restored-links'>> {
   const { people, sharing, delivery, timeline } = services
   const exclusive = createLocks()
   const responses = createResponses(context, people)
@@ -105,6 +110,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
   }
 
+  const restored = restoredReplies(deps)
   sharing.onPost(async (account, post) => {
     scheduleSweep()
     await posts.put(account, post)
@@ -233,7 +239,9 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       const reply = await responses.get(account, id)
       if (!isReply(reply) || reply.author !== account || !reply.body.public || reply.approval === 'rejected') return undefined
       const audience = (await timeline.get(account, reply.post.id))?.post.audience ?? 'public'
-      return audience === 'public' ? reply.body : undefined
+      if (audience !== 'public') return undefined
+      await restored.requireNotHeld(account, reply)
+      return reply.body
     },
     async publicThread(account, id) {
       if (!(await sharing.publicPost(account, id))) return { replies: [], likes: 0, reshares: 0 }
@@ -250,6 +258,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     handlers: {
       ...unreadHandlers,
+      ...restored.handlers,
       ...circleLibrary.handlers,
       async 'feed.list'({ count, since, known, with: partner, ...given }, call) {
         const { account } = call

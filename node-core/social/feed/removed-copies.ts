@@ -9,5 +9,5 @@ export const removedCopies = defineCollection({
   schema: z.object({ author: z.string() }),
   group: ({ author }) => author,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })

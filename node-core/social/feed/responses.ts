@@ -57,7 +57,6 @@ export const loggedResponses = defineCollection({
   group: groupOf,
   merge: highest(({ revision }) => revision),
   deletionWins: true,
-  repeated: false,
 })
 
 /** The ids of the posts whose replies bring no notification. */
@@ -67,7 +66,7 @@ export const mutedThreads = defineCollection({
   subject: { post: 'key' },
   schema: z.boolean(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'preference',
 })
 
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`

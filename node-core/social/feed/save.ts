@@ -21,7 +21,7 @@ export const savedPosts = defineCollection({
   subject: { post: 'key' },
   schema: conversationId,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
 
 export const savedCopies = (records: Records): Promise<{ post: string; conversation: ConversationId }[]> =>

@@ -266,6 +266,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     async ({ account, from, body }) => {
       const post = (await posts.find(account, body.post))?.post
       if (post?.author !== account || !(await sharing.authorize(account, post.id, from, 'view')).allowed) return null
+      await sharing.requireNotHeld(account, post.id, from)
       const have = new Map(body.have)
       const deleted: string[] = []
       for (const id of have.keys()) {

@@ -4,7 +4,16 @@ import { z } from 'zod'
 import { storeIfRoom } from '../../base/allowance.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
-import { byField, defineCollection, type Entry, highest, lastWriter, type RecordBatch } from '../../base/records/index.ts'
+import {
+  byField,
+  type Collection,
+  defineCollection,
+  type Entry,
+  highest,
+  lastWriter,
+  type RecordBatch,
+  whenDeletionIsRepeated,
+} from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import { defaultRetention, type Retention, retention } from '../../contract/api/social/feed.ts'
 import { DAY } from '../../contract/durations.ts'
@@ -12,6 +21,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import { postExtent, type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
+import { shares } from '../sharing/index.ts'
 import { createDecrypted } from './decrypted.ts'
 import { mergePages, type PageSource } from './merge-pages.ts'
 import { isExpired, tagsOf } from './rules.ts'
@@ -31,7 +41,7 @@ const entry = z.object({
 })
 export type TimelineEntry = z.output<typeof entry>
 
-export const loggedPosts = defineCollection({
+export const loggedPosts: Collection<TimelineEntry> = defineCollection<TimelineEntry>({
   name: 'feed.post',
   source: 'post',
   subject: { post: 'key', timeline: 'any' },
@@ -39,7 +49,15 @@ export const loggedPosts = defineCollection({
   sort: ({ at }) => at,
   merge: highest(({ post }) => post.revision),
   deletionWins: true,
-  repeated: false,
+  async repeated(batch, id, later) {
+    // An own post follows its share, whose audience a merge never widens.
+    const restored = (await batch.get(shares, id)) ? undefined : await batch.get(loggedPosts, id)
+    if (restored && restored.post.revision < later.post.revision) {
+      await erase(batch, id)
+      write(batch.put, later)
+    }
+    return undefined
+  },
 })
 /** A record has only one group, so each list that contains a post gets a small record of its own. */
 const listings = defineCollection({
@@ -50,7 +68,7 @@ const listings = defineCollection({
   group: ({ list }) => list,
   sort: ({ at }) => at,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 const settings = defineCollection({
   name: 'feed.retention',
@@ -58,7 +76,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: retention,
   merge: byField<Retention>(),
-  repeated: false,
+  repeated: 'preference',
 })
 
 export const lists = {
@@ -77,6 +95,19 @@ export const listsOf = (post: StoredPost): string[] => [
   ...(isDid(post.author) ? [] : [lists.url(post.key)]),
   ...(post.expires === undefined ? [] : [lists.expiring]),
 ]
+
+async function erase(batch: Pick<RecordBatch, 'get' | 'delete'>, id: string): Promise<void> {
+  const stored = await batch.get(loggedPosts, id)
+  for (const list of stored ? listsOf(stored.post) : []) batch.delete(listings, `${id} ${list}`)
+  batch.delete(loggedPosts, id)
+}
+
+function write(put: RecordBatch['put'], added: TimelineEntry): void {
+  const { post, at } = added
+  put(loggedPosts, post.id, added)
+  for (const list of listsOf(post)) put(listings, `${post.id} ${list}`, { list, id: post.id, at })
+}
+whenDeletionIsRepeated(loggedPosts, erase)
 
 export const belongsInLog = (account: Did, { author, audience }: StoredPost): boolean =>
   author === account || (audience !== 'public' && isDid(author))
@@ -105,18 +136,6 @@ export function createTimeline(
       return { items, bytes: megabytes * 1_000_000, age: days * DAY }
     },
   })
-
-  async function erase(batch: RecordBatch, id: string): Promise<void> {
-    const stored = await batch.get(loggedPosts, id)
-    for (const list of stored ? listsOf(stored.post) : []) batch.delete(listings, `${id} ${list}`)
-    batch.delete(loggedPosts, id)
-  }
-
-  function write(put: RecordBatch['put'], added: TimelineEntry): void {
-    const { post, at } = added
-    put(loggedPosts, post.id, added)
-    for (const list of listsOf(post)) put(listings, `${post.id} ${list}`, { list, id: post.id, at })
-  }
 
   const removeLogged = (account: Did, id: string): Promise<void> => records(account).update((batch) => erase(batch, id))
   /** A private post is in the cache if the log had no room for it. */

@@ -25,7 +25,7 @@ const circleMarks = defineCollection({
   subject: 'seen',
   schema: z.number(),
   merge: Math.max,
-  repeated: false,
+  repeated: 'preference',
 })
 /** Circles without a mark count from the time under this key, so that posts which were read before an upgrade stay read. */
 const FIRST_MARK = 'circles'

@@ -37,5 +37,4 @@ export const accepted = defineCollection({
   schema,
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })

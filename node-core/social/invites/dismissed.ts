@@ -19,7 +19,7 @@ export const dismissed = defineCollection({
   subject: 'account',
   schema: z.object({ at: time, circle: z.string().optional() }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
 
 export function createDismissals(

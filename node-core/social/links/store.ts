@@ -44,7 +44,6 @@ export const uploads = defineCollection<StoredUpload>({
   subject: { post: ({ share }) => share },
   schema: storedUpload,
   merge: highest(({ stage }) => stages.indexOf(stage)),
-  repeated: false,
 })
 
 /** One record, under the key `host`. */
@@ -62,7 +61,7 @@ export const chosenHost = defineCollection({
       plainText: z.boolean().optional(),
     })
     .nullable(),
-  repeated: false,
+  repeated: 'preference',
 })
 
 /** By share, oldest first. */

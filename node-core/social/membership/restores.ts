@@ -55,9 +55,9 @@ export function createRestores(context: ContextWith<'clock' | 'storage'>) {
     async restart(account: Did, backup: number): Promise<void> {
       const started = clock.now()
       restores.set(account, { backup, started, done: new Set() })
-      // Its links close until the user has checked them, as after a restore.
-      const sql = `INSERT INTO restored (account, backup, started, links) VALUES (?, ?, ?, 2)
-        ON CONFLICT (account) DO UPDATE SET backup = excluded.backup, started = excluded.started, sealed = NULL, links = 2`
+      // Its shares wait until the user has checked them, as after a restore. 3 is `restoredLinkStates.held`.
+      const sql = `INSERT INTO restored (account, backup, started, links) VALUES (?, ?, ?, 3)
+        ON CONFLICT (account) DO UPDATE SET backup = excluded.backup, started = excluded.started, sealed = NULL, links = 3`
       await exclusive(account, () => writer.execute([{ sql, parameters: [context.accountOf(account).id, backup, started] }]))
     },
     /** Notes the first start after a restore. */

@@ -19,7 +19,7 @@ export const chatRecords = defineCollection({
   subject: { chat: 'key', messages: 'key' },
   schema: chatSchema,
   merge: chatRule,
-  repeated: false,
+  repeated: 'member list',
 })
 
 /** Callers share the result. */
@@ -86,7 +86,7 @@ export const messageRecords = defineCollection({
     return older.queued ? { ...winner, queued: [...new Set([...older.queued, ...(newer.queued ?? [])])] } : winner
   },
   blobs: ({ files }) => files.flatMap(({ blob }) => blob ?? []),
-  repeated: false,
+  repeated: 'combined',
 })
 
 /** By `numbersKey`: the numbers of a sender's messages that were ever stored, also the account's own. They outlive the messages. */
@@ -96,7 +96,7 @@ export const numberRecords = defineCollection({
   subject: 'none',
   schema: numbers,
   merge: union,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 export const numbersKey = (chat: string, sender: Did): string => `${chat} ${sender}`
 /** By `ownKey`: the id of an own message. */
@@ -106,7 +106,7 @@ export const ownRecords = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 export const ownKey = (chat: string, series: string, number: number): string => `${chat} ${series} ${number}`
 
@@ -119,7 +119,7 @@ export const unreadRecords = defineCollection<z.output<typeof reference>>({
   subject: { chat: ({ chat }) => chat },
   ...byChat,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** By message id: messages whose files are still with their sender. */
 export const fetchRecords = defineCollection<z.output<typeof reference>>({
@@ -128,7 +128,7 @@ export const fetchRecords = defineCollection<z.output<typeof reference>>({
   subject: { chat: ({ chat }) => chat },
   ...byChat,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** By chat id: orders the list of chats. */
 export const activityRecords = defineCollection({
@@ -138,7 +138,7 @@ export const activityRecords = defineCollection({
   schema: time,
   sort: (at) => at,
   merge: Math.max,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** By chat id: work that is left for the home node. */
 export const dueRecords = defineCollection({
@@ -147,7 +147,7 @@ export const dueRecords = defineCollection({
   subject: { chat: 'key' },
   schema: z.boolean(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** By DID. */
 export const verifiedRecords = defineCollection({
@@ -156,7 +156,7 @@ export const verifiedRecords = defineCollection({
   subject: { person: 'key' },
   schema: z.boolean(),
   merge: both,
-  repeated: false,
+  repeated: 'combined',
 })
 
 /** Own messages that are not yet encrypted for a member. They are in the log, so a new home node carries on. */
@@ -168,7 +168,7 @@ export const unsentRecords = defineCollection({
   group: ({ chat, to }) => unsentGroup(chat, to),
   sort: (unsent) => orderOf(unsent),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 export const unsentKey = (message: string, to: Did): string => `${message} ${to}`
 export const unsentGroup = (chat: string, to: Did): string => `${chat} ${to}`
@@ -195,5 +195,5 @@ export const holderRecords = defineCollection<Holder>({
     members: [...new Set([...older.members, ...newer.members])],
     isContested: true,
   }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })

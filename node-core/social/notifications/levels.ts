@@ -11,7 +11,7 @@ const chosenLevels = defineCollection({
   subject: { chat: 'key', circle: 'key' },
   schema: notificationLevel,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'preference',
 })
 const addressedKinds: readonly Notice['kind'][] = ['reply', 'mention', 'quote']
 

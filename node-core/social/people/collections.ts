@@ -1,12 +1,20 @@
 /** The people feature's records. Each relation is its own collection, so a concurrent follow cannot overwrite a block. */
 import { z } from 'zod'
-import { both, byField, type Collection, defineCollection, either, lastWriter } from '../../base/records/index.ts'
+import {
+  both,
+  byField,
+  type Collection,
+  defineCollection,
+  either,
+  lastWriter,
+  whenDeletionIsRepeated,
+} from '../../base/records/index.ts'
 import { blobId, time } from '../../contract/api/fields.ts'
 import { remoteProfile } from './messages.ts'
 import type { OwnProfile } from './types.ts'
 
 export const SELF = 'self'
-export const ownProfile = defineCollection<OwnProfile>({
+export const ownProfile: Collection<OwnProfile> = defineCollection<OwnProfile>({
   name: 'people.profile',
   source: 'none',
   subject: 'person',
@@ -30,7 +38,19 @@ export const ownProfile = defineCollection<OwnProfile>({
     // Contacts take only a later profile.
     updated: (older, newer) => Math.max(older, newer) + 1,
   }),
-  repeated: false,
+  async repeated(batch, key, later) {
+    const restored = await batch.get(ownProfile, key)
+    if (!restored || later.updated <= restored.updated) return undefined
+    // The user may have taken something out of the name, the bio or the picture.
+    batch.put(ownProfile, key, {
+      ...later,
+      handle: restored.handle,
+      approveFollowers: either(restored.approveFollowers, later.approveFollowers),
+      discoverable: both(restored.discoverable, later.discoverable),
+      indexable: both(restored.indexable, later.indexable),
+    })
+    return undefined
+  },
 })
 
 // The collections below are keyed by actor id. `follow` is the id of the follow message.
@@ -48,7 +68,6 @@ export const following = defineCollection({
   group: ({ state }) => state,
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
 /** `isInvited`: they followed already when they were sent the answer to an invite. */
 export const followers = defineCollection({
@@ -58,8 +77,9 @@ export const followers = defineCollection({
   schema: z.object({ follow: z.string(), isInvited: z.boolean().optional() }),
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
+whenDeletionIsRepeated(following, (_, who) => (call) => call('people.unfollow', { who }))
+whenDeletionIsRepeated(followers, (_, who) => (call) => call('people.remove-follower', { who }))
 /**
  * Followers whom the user removed, with the account's public URL at that time: those on the Fediverse, and invited friends
  * whose node may still follow because of the invite.
@@ -70,7 +90,7 @@ export const removedFollowers = defineCollection({
   subject: { person: 'key' },
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'merged',
 })
 export const muted = defineCollection({
   name: 'people.muted',
@@ -100,7 +120,6 @@ export const trusted = defineCollection({
   schema: z.literal(true),
   merge: lastWriter,
   deletionWins: true,
-  repeated: false,
 })
 
 const knownProfile = remoteProfile.extend({ host: z.string().optional() })
@@ -111,5 +130,5 @@ export const keptProfiles = defineCollection({
   subject: { person: 'key' },
   schema: z.object({ profile: knownProfile.optional() }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })

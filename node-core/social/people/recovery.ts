@@ -26,7 +26,7 @@ const keptStatements = defineCollection({
   subject: 'none',
   schema: z.custom<Uint8Array>((value) => value instanceof Uint8Array),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'grant',
 })
 
 export function keepStatement(

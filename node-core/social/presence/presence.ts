@@ -39,7 +39,7 @@ const settings = defineCollection({
   subject: 'account',
   schema: settingsSchema,
   merge: (a, b) => ({ circles: a.circles.filter((id) => b.circles.includes(id)), invisible: a.invisible || b.invisible }),
-  repeated: false,
+  repeated: 'combined',
 })
 
 type Own = {

@@ -34,7 +34,7 @@ export const answeredOffers = defineCollection({
   subject: 'library',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /**

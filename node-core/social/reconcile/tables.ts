@@ -35,8 +35,11 @@ ALTER TABLE restored ADD COLUMN links INTEGER NOT NULL DEFAULT 0;
 `,
   {},
 )
-/** The links that a restore brought back are closed until the user has checked them. Releases up to 0.9.0 also wrote 1, for unchecked. */
-export const restoredLinkStates = { checked: 0, closed: 2 } as const
+/**
+ * What waits until the user has checked what a restore brought back. `held`: all shares. `closed`: only links, as after a restore
+ * by release 0.10.0, whose public pages must survive the upgrade. Releases up to 0.9.0 also wrote 1, for unchecked.
+ */
+export const restoredLinkStates = { checked: 0, closed: 2, held: 3 } as const
 
 /** Marks every account of a store as restored from a backup made at `backup`, or with 0 as recovered from nothing. */
 export const markRestoredQueries = (backup: number): Query[] => [
@@ -45,10 +48,21 @@ export const markRestoredQueries = (backup: number): Query[] => [
 ]
 /** Run this after `markRestoredQueries`. Needs schema 28 or later. */
 export const closeLinksQuery: Query = { sql: 'UPDATE restored SET links = ?', parameters: [restoredLinkStates.closed] }
+/** The same, for a store that this release opens. */
+export const holdSharesQuery: Query = { ...closeLinksQuery, parameters: [restoredLinkStates.held] }
 
 /** The account's latest restore of a backup, if any. */
-export async function restoreOf(reader: Reader, account: number): Promise<{ backup: number; isChecked: boolean } | undefined> {
+export async function restoreOf(
+  reader: Reader,
+  account: number,
+): Promise<{ backup: number; isChecked: boolean; isHeld: boolean } | undefined> {
   const sql = 'SELECT backup, links FROM restored WHERE account = ? AND backup > 0'
   const row = await reader.get<{ backup: number; links: number }>(sql, [account])
-  return row && { backup: row.backup, isChecked: row.links === restoredLinkStates.checked }
+  return (
+    row && {
+      backup: row.backup,
+      isChecked: row.links === restoredLinkStates.checked,
+      isHeld: row.links === restoredLinkStates.held,
+    }
+  )
 }

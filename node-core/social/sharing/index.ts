@@ -9,4 +9,5 @@ export { postDelete, postDirect, postFetch, postIdOf, postPublish, postUpdate } 
 export { indexNow } from './rules/unit-edits.ts'
 export { afterRevocations } from './sending/after-device-revoked.ts'
 export { conversationsIn, keptPackages, shares, titleOf } from './store/collections.ts'
+export { awaitsConfirmation } from './store/restore-hold.ts'
 export type { Sharing } from './types.ts'

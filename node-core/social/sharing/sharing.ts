@@ -36,11 +36,12 @@ import { postFetch } from './rules/messages.ts'
 import { decide } from './rules/policy.ts'
 import { answerRequests, linkRoutes } from './sending/answer-requests.ts'
 import { sendWhenSettled } from './sending/await-member-list.ts'
+import { POSTS_FOR_NEW_FOLLOWER, restoredShareHandlers } from './sending/confirm-restored.ts'
 import { createPublisher, markDue } from './sending/publisher.ts'
 import { signSharesAgain } from './sending/sign-again.ts'
 import { signEarlierShares } from './sending/sign-old-shares.ts'
 import { listWaitingShares } from './sending/withheld-list.ts'
-import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './store/access.ts'
+import { circleOf, ignoringViews, isHeldFrom, loadAccess, passesGate, viewerOf } from './store/access.ts'
 import { createIncompleteShares } from './store/awaited-files.ts'
 import { fellowReaders, formerReaders } from './store/circle-readers.ts'
 import { progresses, shares } from './store/collections.ts'
@@ -50,7 +51,7 @@ import { createPostEvents } from './store/post-events.ts'
 import { visiblePost } from './store/post-for-reader.ts'
 import { createReaders } from './store/public-fetchers.ts'
 import { sentTo } from './store/recipients.ts'
-import { restoredLinkHandlers } from './store/restore-hold.ts'
+import { awaitsConfirmation, heldBackup, restoredShares } from './store/restore-hold.ts'
 import type { OpenPackage } from './store/services.ts'
 import type { Sharing } from './types.ts'
 import { withinScope } from './within-scope.ts'
@@ -124,7 +125,8 @@ export function createSharing(
   people.onFollower(async (account, follower) => {
     if (!isDid(follower)) return
     await context.records(account).update(async (batch) => {
-      for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(deps, batch, key)
+      for (const { key } of (await batch.list(progresses, { group: 'public', limit: POSTS_FOR_NEW_FOLLOWER })).items)
+        markDue(deps, batch, key)
     })
     await publishForNewcomer(account)
   })
@@ -150,7 +152,7 @@ export function createSharing(
       ...own.handlers,
       ...invited,
       'shares.file': async (input, call) => (await import('./outside/file-export.ts')).exportShare(deps, input, call),
-      ...restoredLinkHandlers(deps),
+      ...restoredShareHandlers(deps),
       ...updates.handlers,
       ...consentHandlers(deps, requests),
       ...reader.handlers,
@@ -163,6 +165,12 @@ export function createSharing(
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)
       return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }
+    },
+    restoredShares: (account) => restoredShares(deps, account),
+    heldBackup: (account) => heldBackup(deps, account),
+    async requireNotHeld(account, id, who) {
+      const access = await loadAccess(deps, account, id)
+      if (access && (await isHeldFrom(deps, access, who))) throw awaitsConfirmation()
     },
     async recipients(account, id) {
       const access = await loadAccess(deps, account, id)
@@ -208,7 +216,7 @@ export function createSharing(
     async publicPosts(account, page) {
       const records = context.records(account)
       const { items, next } = await records.list(progresses, { ...page, group: 'public' })
-      const posts = await Promise.all(items.map(({ key }) => visiblePost(deps, account, key)))
+      const posts = await Promise.all(items.map(({ key }) => visiblePost(deps, account, key, undefined, { skipsHeld: true })))
       return { items: posts.flatMap((post) => post ?? []), next, total: await records.count(progresses, 'public') }
     },
     publicPost: (account, id) => visiblePost(deps, account, id),

@@ -1,5 +1,6 @@
 /** The interfaces between sharing and the features above it. */
 
+import type { RestoredShares } from '../../contract/api/social/restored-links.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
@@ -18,6 +19,11 @@ export interface Sharing extends PostEvents, Pick<PostReader, 'open'> {
   hasViewLimit(account: Did, id: string): Promise<boolean>
   /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
+  restoredShares(account: Did): Promise<RestoredShares>
+  /** When the restored backup was made, until the user has confirmed what it brought back. */
+  heldBackup(account: Did): Promise<number | undefined>
+  /** Error: `unavailable` if `who` would be a new reader of an own share that a restore brought back. */
+  requireNotHeld(account: Did, id: string, who: ActorId): Promise<void>
   /** The people who were sent an own share and may still view it. Safe inside a batch. */
   recipients(account: Did, id: string): Promise<ActorId[]>
   /** The circle through which each recipient gets an own share. Safe inside a batch. */

@@ -1,4 +1,4 @@
-/** Asks about the links that a restore brought back. */
+/** Asks about the shares that a restore brought back. */
 
 import { Link } from 'wouter'
 import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
@@ -14,7 +14,7 @@ export function RestoredLinks() {
   const text = useText()
   const { data } = useRead(restoredLinks['shares.restored-links'], {})
   const warnOfLinks = useOpenLinksWarning()
-  if (!data?.items.length) return null
+  if (!data?.items.length && !data?.replies) return null
   return (
     <PageSection title={text('restore.links')}>
       <p>{text('restore.links.closed')}</p>
@@ -31,6 +31,7 @@ export function RestoredLinks() {
           </Link>
         </div>
       ))}
+      {!!data.replies && <p>{text('restore.links.replies', { count: data.replies })}</p>}
       <div>
         <ActionButton
           kind="primary"

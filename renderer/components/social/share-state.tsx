@@ -37,13 +37,15 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
   const computer = useAwaitedComputer(delivery?.state === 'waiting')
   const isOwnLink = state === 'active' && policy.link && share.hostedLink?.state !== 'live'
-  const restored = useRead(restoredLinks['shares.restored-links'], {}, { enabled: useCapability('admin') && isOwnLink }).data
+  const restored = useRead(restoredLinks['shares.restored-links'], {}, { enabled: useCapability('admin') }).data
+  const held = restored?.items.find(({ id }) => id === share.id)
   if (share.hostedLink?.state !== 'live' && share.hostedLink?.deletingFrom.length) return [text('links.revoking'), CircleAlert]
   if (share.waitsFor) return [text(`places.state.withheld.${share.waitsFor}`), CircleAlert]
+  if (held && (!held.link || held.public)) return [text('restore.links.state'), CircleAlert]
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (share.awaitsMembers && computer === undefined) return [text('places.state.members'), Clock]
   if (!delivery?.total) {
-    if (isOwnLink && restored?.items.some(({ id }) => id === share.id)) return [text('places.state.link.restored'), CircleAlert]
+    if (isOwnLink && held) return [text('places.state.link.restored'), CircleAlert]
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
     if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
     if (share.noRecipients === 'invited') return [text('places.state.invited'), Clock]

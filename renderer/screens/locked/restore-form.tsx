@@ -16,17 +16,27 @@ type From = ShellInput<'restore.begin'>['from']
 
 /** Starts a restore with the recovery phrase. The progress screen then replaces this form. */
 export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
+  const { run, isPending, error } = useWrite(
+    (_, input: ShellInput<'restore.begin'>) => host.call('restore.begin', input).catch(ignoreErrors('cancelled')),
+    { reload: false },
+  )
+  return <RestoreFields lead={lead} isPending={isPending} error={error} start={(phrase, from) => void run({ phrase, from })} />
+}
+
+interface FieldsProps {
+  lead?: string | undefined
+  isPending: boolean
+  error: unknown
+  start(phrase: string, from: From): void
+}
+
+/** The desktop app and a browser ask the same, and differ in how they choose the backup. */
+export function RestoreFields({ lead, isPending, error, start }: FieldsProps) {
   const text = useText()
   const [besides, setBesides] = useState<'backup' | 'words'>('backup')
   const [typed, setTyped] = useState('')
   const phrase = parseRecoveryPhrase(typed) ?? ''
-  const {
-    run: begin,
-    isPending,
-    error,
-  } = useWrite((_, from: From) => host.call('restore.begin', { phrase, from }).catch(ignoreErrors('cancelled')), {
-    reload: false,
-  })
+  const begin = (from: From): void => start(phrase, from)
   const disabled = isPending || !phrase
   return (
     <div className={locked.form}>

@@ -30,6 +30,10 @@ export default function FinishRestore() {
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
       <PageHead title={text('restore.finish')} />
+      <PageSection title={text('restore.finish.missing')}>
+        <p>{text('restore.finish.missing.text')}</p>
+        <p>{text('restore.finish.missing.check')}</p>
+      </PageSection>
       <RestoredLinks />
       {phones?.[0] && (
         <PageSection title={text('restore.finish.phones')}>

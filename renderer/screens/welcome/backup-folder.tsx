@@ -1,5 +1,4 @@
-import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
-import { type ReactNode, useRef, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import { backups } from '../../../node-core/contract/api/backups.ts'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
@@ -10,11 +9,11 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { Pending } from '../../components/social/controls.tsx'
-import { useItems, useSnapshot } from '../../queries/api.ts'
+import { useItems } from '../../queries/api.ts'
 import { useScheduledBackups } from '../../queries/backup.ts'
 import { useWrite } from '../../queries/write.ts'
-import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
+import { FolderList } from './folder-list.tsx'
+import { OwnerGate, useOwnerState } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
 /** `kind` is that of the first button, until a folder is chosen. `children` are further buttons. */
@@ -68,7 +67,7 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
       {browsing && (
         <Modal title={text('welcome.folder')} close={() => setBrowsing(false)}>
           <OwnerGate>
-            <FolderList chosen={() => setBrowsing(false)} />
+            <FolderForBackups chosen={() => setBrowsing(false)} />
           </OwnerGate>
           <div className={dialog.actions}>
             <Button onClick={() => setBrowsing(false)}>{text('app.cancel')}</Button>
@@ -79,50 +78,17 @@ export function BackupFolder({ kind = 'plain', children }: { kind?: 'plain' | 'p
   )
 }
 
-function FolderList({ chosen }: { chosen: () => void }) {
+function FolderForBackups({ chosen }: { chosen: () => void }) {
   const text = useText()
-  const [trail, setTrail] = useState<string[]>([])
-  const heading = useRef<HTMLParagraphElement>(null)
-  const path = trail.at(-1)
-  const folders = useSnapshot('folders', firstRun['first-run.folders'], { path }, { keepPrevious: true })
-  const { data, error, isPlaceholderData } = folders
-  useProofCheck(error)
   const use = useWrite(firstRun['first-run.back-up'], { done: chosen })
-  if (!data)
-    return (
-      <>
-        <Pending error={error} />
-        {error && path && <Button onClick={() => setTrail(trail.slice(0, -1))}>{text('welcome.back')}</Button>}
-      </>
-    )
-  const row = (name: string, to: string, Icon: typeof Folder) => (
-    <Button
-      key={to}
-      kind="quiet"
-      onClick={() => {
-        setTrail([...trail, to])
-        heading.current?.focus()
-      }}
-    >
-      <Icon size={16} aria-hidden />
-      <bdi>{name}</bdi>
-    </Button>
-  )
   return (
-    <div className={css.section}>
-      <Actions>{data.places.map((place) => row(place.name, place.path, HardDrive))}</Actions>
-      <p ref={heading} tabIndex={-1} role="status" className={css.path} dir="ltr">
-        {data.path}
-      </p>
-      <div className={css.folders}>
-        {data.parent !== null && row(text('welcome.folder.up'), data.parent, CornerLeftUp)}
-        {data.folders.map((folder) => row(folder.name, folder.path, Folder))}
-      </div>
-      <p className={css.soft}>{text('welcome.folder.hint')}</p>
+    <FolderList
+      hint={text('welcome.folder.hint')}
+      action={text('welcome.folder.use')}
+      busy={use.isPending}
+      choose={(path) => use.run({ path })}
+    >
       <ErrorNotice error={use.error} />
-      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.run({ path: data.path })}>
-        {text('welcome.folder.use')}
-      </Button>
-    </div>
+    </FolderList>
   )
 }

@@ -89,11 +89,12 @@ export function unreadableLines({ unreadable }: Output<(typeof webLinks)['web-li
   return [`VIVIM could not read ${pluralize(unreadable.count, 'comment')}.${where}`]
 }
 
-export function restoredLinkLines({ items }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
-  if (items.length === 0) return ['No restored link waits for a check.']
+export function restoredLinkLines({ items, replies = 0 }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
+  if (items.length + replies === 0) return ['No restored share waits for a check.']
   return [
-    'The backup does not know which of these links you revoked later, so this node does not serve them yet:',
+    'The backup does not know what you revoked or corrected later, so these get no new readers, and their links and pages stay closed:',
     ...items.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
-    'Close one with “vivim share revoke ID”. Then open the others with “vivim share restored --keep”.',
+    ...(replies > 0 ? [`  Your public replies: ${replies}`] : []),
+    'Close one with “vivim share revoke ID”. Then confirm the others with “vivim share restored --keep”.',
   ]
 }

@@ -76,8 +76,8 @@ export const restoreCommand = command({
     }
     terminal.say(missing)
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
-    for (const line of links?.items[0] ? restoredLinkLines(links) : []) terminal.say(line)
-    if (!links) terminal.say('Links stay closed until you check them with “vivim share restored”.')
+    for (const line of links?.items[0] || links?.replies ? restoredLinkLines(links) : []) terminal.say(line)
+    if (!links) terminal.say('Earlier shares get no new readers until you check them with “vivim share restored”.')
     if (phones.length > 0) terminal.say(PHONES_REFUSED)
     for (const { did, name } of phones) terminal.say(`  ${did}  ${oneLine(name)}`)
     terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')

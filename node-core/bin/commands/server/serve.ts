@@ -199,7 +199,7 @@ async function serveInTerminal(
     if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
   }
   if (values.open && !isPaired) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
-  const isReplaced = !signal.aborted && typeof (await Promise.race([once(signal, 'abort'), node.replaced])) === 'string'
+  const isReplaced = !signal.aborted && 'secret' in (await Promise.race([once(signal, 'abort'), node.replaced]))
   terminal.say(isReplaced ? 'This computer is paired. Opening your account …' : 'Stopping …')
   return isReplaced ? 'paired' : 'stop'
 }

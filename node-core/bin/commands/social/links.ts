@@ -29,8 +29,8 @@ export const linkCommands: readonly Command[] = [
   }),
   command({
     name: 'share restored',
-    summary: 'lists the links that a restore brought back',
-    options: { keep: { type: 'boolean', summary: 'confirms that those which are left may open' } },
+    summary: 'lists the shares and links that a restore brought back',
+    options: { keep: { type: 'boolean', summary: 'confirms that those which are left may get new readers' } },
     examples: [['share restored', 'then “share revoke ID” for each that you had revoked']],
     run: ({ values: { keep }, context }) =>
       printResult(
@@ -40,7 +40,7 @@ export const linkCommands: readonly Command[] = [
           if (keep) await node.call('shares.keep-links', {}, signal)
           return { ...links, closed: links.closed && !keep }
         },
-        (links) => (keep ? [`Kept ${pluralize(links.items.length, 'link')}.`] : restoredLinkLines(links)),
+        (links) => (keep ? [`Kept ${pluralize(links.items.length, 'share')}.`] : restoredLinkLines(links)),
       ),
   }),
   command({

@@ -14,7 +14,7 @@ const shareChoices = defineCollection({
   subject: 'none',
   merge: lastWriter,
   schema: z.object({ snapshot: z.object({ source: z.object({ items: ids, omit: ids }) }).optional() }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export interface UnitReference {

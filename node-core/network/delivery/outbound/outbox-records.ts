@@ -30,7 +30,7 @@ export const outboxMessages = defineCollection({
   group: ({ id }) => id,
   sort: (message) => message.time,
   merge: (older, newer) => ({ ...newer, to: newer.to.filter((one) => older.to.includes(one)) }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By the key of a tracked message, while it has failed for a recipient, awaits a receipt or is overdue. */
@@ -48,7 +48,7 @@ export const outcomes = defineCollection({
   }),
   group: ({ id }) => id,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By the key of a counted message: the recipients who have confirmed it. It outlives the message. */
@@ -67,5 +67,5 @@ export const confirmations = defineCollection({
     const lastingKey = [...new Set([...(older.lastingKey ?? []), ...(newer.lastingKey ?? [])])]
     return { ...newer, by: [...new Set([...older.by, ...newer.by])], ...(lastingKey.length > 0 && { lastingKey }) }
   },
-  repeated: false,
+  repeated: 'bookkeeping',
 })

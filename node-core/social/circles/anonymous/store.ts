@@ -18,7 +18,7 @@ export const issuers = defineCollection({
   subject: { circle: 'key' },
   schema: z.object({ epoch: circleId, secretKey: bytesUpTo(32), publicKey: bytesUpTo(96), issued: count }),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'key',
 })
 
 const credential = z.object({ epoch: circleId, number: count, publicKey: bytesUpTo(96), signature: bytesUpTo(80) })
@@ -29,7 +29,7 @@ export const credentials = defineCollection({
   subject: { circle: 'key' },
   schema: credential,
   merge: highest(({ number }) => number),
-  repeated: false,
+  repeated: 'key',
 })
 
 /** A deleted post keeps its record without the text, so that a replay cannot bring it back. */
@@ -48,7 +48,7 @@ export const posts = defineCollection({
   group: ({ circle, text }) => (text === null ? deletedIn(circle) : circle),
   sort: ({ time }) => time,
   merge: (a, b) => (a.text === null ? a : b),
-  repeated: false,
+  repeated: 'combined',
 })
 export const postName = (circle: string, id: string): string => `${circle}/${id}`
 

@@ -43,7 +43,7 @@ const followedShares = defineCollection({
   // A device that withdrew the permission to send automatically must not lose to the watching node's bookkeeping.
   merge: (older, newer) => ({ ...newer, automatic: older.automatic && newer.automatic }),
   deletionWins: true,
-  repeated: false,
+  repeated: 'combined',
 })
 
 /** What this node has seen of one share's source. It is found again after a restart. */

@@ -27,6 +27,7 @@ import { type Access, blockedReaders, loadAccess, requireApplied } from '../stor
 import { closedSourcesOf, leavesLater } from '../store/check-before-leaving.ts'
 import { asRevoked, awaitingMembers, blockExceptions, editsOf, shares } from '../store/collections.ts'
 import { needsPackage, newKey, smallPackage, storePackage } from '../store/packages.ts'
+import { awaitsCheck } from '../store/restore-hold.ts'
 import type { AccessServices } from '../store/services.ts'
 import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { circleEpochs, findStakeholders, resolvePolicy } from './resolve-audience.ts'
@@ -207,6 +208,8 @@ export async function saveShare(
   const share: StoredShare = {
     ...old,
     ...(project && { project: project.link }),
+    // Sending a draft from a backup is a new decision, which a restore's hold does not concern.
+    ...(old.draft && !draft && (await awaitsCheck(deps, account, old)) && { created: deps.context.clock.now() }),
     draft,
     policy,
     epochs,

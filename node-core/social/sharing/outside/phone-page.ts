@@ -15,6 +15,8 @@ export interface PhoneShare {
   readonly card: Card
   readonly hasStakeholders: boolean
   readonly isPublic: boolean
+  /** Only those who were sent it before may get it. */
+  readonly isOnRestoreHold: boolean
   /** The page holds pictures of up to `pictureBytes` in all. It only names the other attachments, which are in `files`. */
   page(
     language: PageLanguage,
@@ -35,6 +37,7 @@ export async function phoneShareOf(deps: AccessServices, account: Did, id: strin
     card: cardOf(snapshot),
     hasStakeholders: stakeholders.length > 0,
     isPublic: policy.public,
+    isOnRestoreHold: access.isOnRestoreHold === true,
     async page(language, pictureBytes) {
       const { content: whole, files, highlight } = await deps.openPackage(account, { id, author: account }, snapshot.package)
       // A quoted member of a circle cannot see that a phone reads along.

@@ -74,7 +74,7 @@ export function reconcilePosts(deps: ReceivingServices, receiver: Receiver, take
     if (item.removed) return toBytes({ proof })
     const id = postIn(item)
     const own = await context.records(account).get(shares, id)
-    const post = own ? await visiblePost(deps, account, id, peer) : await deps.posts.find(account, id)
+    const post = own ? await visiblePost(deps, account, id, peer, { skipsHeld: true }) : await deps.posts.find(account, id)
     const matching = post && (await proofFor(account, post, proof))
     if (!matching) return undefined
     // A post that waits for the member list must not leave this way either.

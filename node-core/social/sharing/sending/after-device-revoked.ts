@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { withAllowance } from '../../../base/allowance.ts'
 import type { ContextWith, FeatureHooks } from '../../../base/feature.ts'
 import { createHomeTask } from '../../../base/home-task.ts'
-import { type Collection, defineCollection, lastWriter } from '../../../base/records/index.ts'
+import { type Collection, defineCollection, lastWriter, type RecordBatch } from '../../../base/records/index.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Delivery } from '../../../network/delivery/index.ts'
@@ -16,11 +16,14 @@ const finished = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 const selectRevoked = `SELECT count(*) AS devices, coalesce(sum(kept), 0) AS kept FROM device d WHERE account = ? AND cut IS NOT NULL
   AND EXISTS (SELECT 1 FROM record r WHERE r.account = d.account AND r.collection = ?)`
+
+/** Makes the home node go through the collection again, because it has skipped some records. */
+export const signAgainAfterRevocations = <T>(batch: RecordBatch, { name }: Collection<T>): void => batch.delete(finished, name)
 
 /** `handle` must be safe to repeat. */
 export function afterRevocations<T>(
@@ -51,7 +54,7 @@ export function afterRevocations<T>(
 
   return createHomeTask(context, {
     name: `signing ${name} again`,
-    watches: ['delivery.home'],
+    watches: ['delivery.home', finished.name],
     isHome,
     async run(account, signal) {
       // The commit that ends a rebuild or a pause runs this again.

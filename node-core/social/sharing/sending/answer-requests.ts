@@ -10,12 +10,21 @@ import { NONCE_BYTES, wrapForLink } from '../../../contract/social/share-package
 import type { Incoming } from '../../../network/delivery/index.ts'
 import { PIECE_BYTES, postFetch, postPiece, postTicket, postView, wirePost } from '../rules/messages.ts'
 import { decide } from '../rules/policy.ts'
-import { circleOf, ignoringViews, loadAccess, requireApplied, reviewersOf, takeView, viewerOf } from '../store/access.ts'
+import {
+  circleOf,
+  ignoringViews,
+  isHeldFrom,
+  loadAccess,
+  requireApplied,
+  reviewersOf,
+  takeView,
+  viewerOf,
+} from '../store/access.ts'
 import { mayPassOn } from '../store/circle-readers.ts'
 import { keptPackages, shares } from '../store/collections.ts'
 import { visiblePost } from '../store/post-for-reader.ts'
 import { editionOf, sentTo } from '../store/recipients.ts'
-import { awaitsCheck } from '../store/restore-hold.ts'
+import { awaitsCheck, awaitsConfirmation } from '../store/restore-hold.ts'
 import type { AccessServices } from '../store/services.ts'
 import type { SendingServices } from './services.ts'
 
@@ -58,6 +67,7 @@ export function answerRequests(deps: SendingServices): void {
     const { allowed } = decide(ignoringViews(access), await viewerOf(deps, access, from), 'view')
     if (!allowed && !(await reviewersOf(deps, access)).some((reviewer) => reviewer.id === from)) throw new VivimError('not-found')
     requireApplied(access.share)
+    if (allowed && (await isHeldFrom(deps, access, from))) throw awaitsConfirmation()
     return ref
   }
   delivery.answer(postTicket, async ({ account, from, body: { id, blob } }) => {

@@ -50,7 +50,14 @@ export async function situationOf(
     const roster = scope === 'public' || scope in target.scopes ? undefined : await deps.circles.roster(account, scope)
     if (roster) formerCircles.set(scope, new Set(readersOf(roster).filter((who) => !predatesReader(roster, who, epoch))))
   }
-  const audience = isLive ? await audienceOf(deps, access, sent.keys()) : []
+  const allowed = isLive ? await audienceOf(deps, access, sent.keys()) : []
+  const audience = access.isOnRestoreHold ? allowed.filter(({ id }) => sent.has(id)) : allowed
+  // The backup does not know who got the share later, and they must hear of its withdrawal too.
+  if (access.isOnRestoreHold && !isLive && before.edition) {
+    const followers = before.isPublic ? await deps.people.followers(account) : []
+    for (const who of [...followers, ...formerCircles.values().flatMap((members) => members.keys())])
+      if (who !== account) sent.set(who, '')
+  }
   const base = isLive ? share.snapshot?.extends?.base : undefined
   const isExtension = base !== undefined && editionOf(share, base) === before.edition
   const needWholePost = new Set(base ? [...sent.keys()].filter((id) => !isDid(id)) : [])

@@ -27,7 +27,7 @@ export function signSharesAgain(deps: SendingServices): FeatureHooks {
 
   async function sign(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const access = await loadAccess(deps, account, id)
-    if (!access || stateOf(access) !== 'active') return
+    if (!access || stateOf(access) !== 'active' || access.isOnRestoreHold) return
     const { progress, facts } = access
     const version = Math.max(facts.now, progress.revision + 1)
     const situation = await situationOf(deps, batch, access, version)

@@ -21,7 +21,7 @@ const finished = defineCollection({
   subject: 'none',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export function signEarlierShares(deps: AccessServices & Pick<SendingServices, 'delivery' | 'reconcile'>): FeatureHooks {

@@ -13,7 +13,7 @@ const waitingShares = defineCollection({
   subject: 'account',
   schema: z.literal(true),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 const isWaiting = ({ facts: { stage, now }, share: { policy } }: Access): boolean =>

@@ -14,7 +14,8 @@ import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } fro
 import type { Progress } from '../rules/progress.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
 import { whyWithheld } from './check-before-leaving.ts'
-import { awaitingMembers, blockExceptions, consentHistories, progresses, shares, viewCounts } from './collections.ts'
+import { awaitingMembers, blockExceptions, consentHistories, progresses, sentPages, shares, viewCounts } from './collections.ts'
+import { awaitsConfirmation, isOnRestoreHold } from './restore-hold.ts'
 import type { AccessServices, StoreServices } from './services.ts'
 
 export interface Access {
@@ -30,6 +31,8 @@ export interface Access {
   withheld?: WaitReason | undefined
   /** Its circles get nothing until the node has read its mail. */
   awaitsMembers?: boolean
+  /** It gets no new reader. See `restore-hold.ts`. */
+  isOnRestoreHold?: boolean
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
 }
@@ -71,6 +74,17 @@ export function requireApplied({ unapplied }: StoredShare): void {
   if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
+/** Whether a restore's hold keeps the share from `who` (undefined: anonymous), because they were not sent it before the backup. */
+export async function isHeldFrom(
+  { context }: Pick<StoreServices, 'context'>,
+  access: Access,
+  who: string | undefined,
+): Promise<boolean> {
+  if (!access.isOnRestoreHold || who === access.account) return false
+  const pages = who === undefined ? [] : await context.records(access.account).all(sentPages, access.share.id)
+  return !pages.some(({ value }) => value.recipients.some(([id]) => id === who))
+}
+
 /** The blocked people, whom a new share excludes permanently. */
 export const blockedReaders = async ({ people }: Pick<StoreServices, 'people'>, account: Did): Promise<string[]> =>
   (await people.blocked(account)).filter(takesPrivate)
@@ -93,7 +107,9 @@ export async function accessOf(deps: AccessServices, account: Did, share: Stored
   const awaitsMembers = mayAwait && (await records.get(awaitingMembers, id)) !== undefined
   const confirmed = confirmedTime(deps.context.clock)
   const withheld = await whyWithheld(deps, account, share, progress)
-  const stage = hasConsent(share.rule, answers) ? (withheld ? 'withheld' : 'published') : 'awaiting-consent'
+  const isOnHold = await isOnRestoreHold(deps, account, share, progress)
+  const mustWait = withheld || (isOnHold && progress.edition === '')
+  const stage = hasConsent(share.rule, answers) ? (mustWait ? 'withheld' : 'published') : 'awaiting-consent'
   const rosters = await Promise.all(policy.circles.map((circle) => deps.circles.roster(account, circle)))
   return {
     account,
@@ -101,6 +117,7 @@ export async function accessOf(deps: AccessServices, account: Did, share: Stored
     answers,
     withheld,
     awaitsMembers,
+    isOnRestoreHold: isOnHold,
     madeDuringBlockOf,
     progress,
     rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
@@ -240,6 +257,7 @@ export async function takeView(
     const viewer = who === 'link' ? { hasLink: true } : await viewerOf(deps, access, who.id)
     if (!decide(access.facts, viewer, 'view').allowed) throw new VivimError('not-found')
     requireApplied(access.share)
+    if (who !== 'link' && (await isHeldFrom(deps, access, who.id))) throw awaitsConfirmation()
     return { share: access.share, ref: access.share.snapshot.package, views: access.facts.views }
   }
   const granted = await check()

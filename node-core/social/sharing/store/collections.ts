@@ -87,7 +87,7 @@ export const awaitingMembers = defineCollection({
   subject: { post: 'key', shares: 'any' },
   schema: time,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By share: when its date last published or withdrew it. One in the future shows that the clock was wrong. */
@@ -98,7 +98,7 @@ export const datedChanges = defineCollection({
   schema: time,
   sort: (at) => at,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** Shares that the home node must look at, and when. */
@@ -109,7 +109,7 @@ export const dueShares = defineCollection({
   schema: z.object({ share: postId, at: time }),
   sort: ({ at }) => at,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 export const progresses = defineCollection<Progress>({
@@ -120,7 +120,7 @@ export const progresses = defineCollection<Progress>({
   sort: ({ published }) => published ?? 0,
   group: ({ isPublic, circles }) => (isPublic ? 'public' : circles.length > 0 ? 'circle' : undefined),
   merge: mergeProgress,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** One page of a share's recipients, each with the circle and permissions of their copy (`rightsOf`). */
@@ -131,7 +131,7 @@ export const sentPages = defineCollection({
   schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),
   group: ({ share }) => share,
   merge: (older, newer) => ({ ...newer, recipients: [...new Map([...older.recipients, ...newer.recipients])] }),
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** By circle id: the epoch that shares were last brought up to date with. */
@@ -141,7 +141,7 @@ export const seenEpochs = defineCollection({
   subject: 'none',
   schema: z.string(),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 /** By share: the people who were blocked when it was made. They never get it, even after the block ends. */
 export const blockExceptions = defineCollection<string[]>({
@@ -160,7 +160,7 @@ export const seenBlocks = defineCollection({
   subject: 'none',
   schema: z.array(z.string()),
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 export const viewCounts = defineCollection<number>({
   name: 'sharing.views',
@@ -168,26 +168,37 @@ export const viewCounts = defineCollection<number>({
   subject: { post: 'key' },
   schema: count,
   merge: Math.max,
-  repeated: false,
+  repeated: 'merged',
 })
 
+const consentHistory = z.object({
+  share: postId,
+  from: did,
+  answers: z.array(z.object({ answer: consentAnswer, terms: z.string(), time, statement: bytes })),
+})
+type ConsentHistory = z.output<typeof consentHistory>
+
 /** One stakeholder's signed answers about one share, oldest first. */
-export const consentHistories = defineCollection({
+export const consentHistories: Collection<ConsentHistory> = defineCollection<ConsentHistory>({
   name: 'sharing.consent',
   source: 'none',
   subject: { post: ({ share }) => share },
-  schema: z.object({
-    share: postId,
-    from: did,
-    answers: z.array(z.object({ answer: consentAnswer, terms: z.string(), time, statement: bytes })),
-  }),
+  schema: consentHistory,
   group: ({ share }) => share,
   merge: (older, newer) => {
     // The latest answer counts, so a withdrawal that only one computer received must not be lost.
     const others = older.answers.filter((one) => !newer.answers.some(({ time }) => time === one.time))
     return { ...newer, answers: [...others, ...newer.answers].sort((a, b) => a.time - b.time) }
   },
-  repeated: false,
+  async repeated(batch, key, later) {
+    // Consent is a grant. Its withdrawal and an objection are restrictions.
+    const [last, known] = [later.answers.at(-1), (await batch.get(consentHistories, key))?.answers.at(-1)]
+    if (last && last.answer !== 'granted' && last.time > (known?.time ?? 0)) {
+      batch.put(consentHistories, key, later)
+      batch.put(dueShares, `${later.share} repeated`, { share: later.share, at: 0 })
+    }
+    return undefined
+  },
 })
 
 const receivedRequest = consentAskBody.extend({ id: postId, from: did, time, answer: consentAnswer.nullable() })
@@ -198,7 +209,7 @@ export const consentRequests = defineCollection({
   subject: 'requests',
   schema: receivedRequest,
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })
 
 /** Keeps the package of an accepted private post, by post id. */
@@ -209,5 +220,5 @@ export const keptPackages = defineCollection({
   schema: blobId,
   blobs: (blob) => [blob],
   merge: lastWriter,
-  repeated: false,
+  repeated: 'bookkeeping',
 })

@@ -1,6 +1,6 @@
 /** What an account redacts from every share: its own list of words, perhaps all personal details, and which names are the user's own. */
 import { z } from 'zod'
-import { defineCollection, either } from '../../../base/records/index.ts'
+import { type Collection, defineCollection, either } from '../../../base/records/index.ts'
 import { MAX_NAME_ANSWERS, type NameAnswer, nameAnswer } from '../../../contract/api/social/shares.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoreServices } from './services.ts'
@@ -43,13 +43,17 @@ function withAnswers(older: readonly NameAnswer[], newer: readonly NameAnswer[])
   return all.sort((a, b) => Number(a.isOwn) - Number(b.isOwn)).slice(-MAX_NAME_ANSWERS)
 }
 
-const nameAnswers = defineCollection<NameAnswer[]>({
+const nameAnswers: Collection<NameAnswer[]> = defineCollection<NameAnswer[]>({
   name: 'sharing.own-names',
   source: 'none',
   subject: 'account',
   schema: z.array(nameAnswer),
   merge: withAnswers,
-  repeated: false,
+  async repeated(batch, key, later) {
+    const own = later.filter(({ isOwn }) => isOwn)
+    if (own.length > 0) batch.put(nameAnswers, key, withAnswers((await batch.get(nameAnswers, key)) ?? [], own))
+    return undefined
+  },
 })
 
 export async function nameAnswersOf({ context }: Pick<StoreServices, 'context'>, account: Did): Promise<NameAnswer[]> {

@@ -4,8 +4,9 @@ import type { StoredPost } from '../../../contract/social/post.ts'
 import { isDid } from '../../../network/delivery/index.ts'
 import { permissionsOf } from '../rules/policy.ts'
 import type { Snapshot } from '../rules/share-record.ts'
-import { type Access, circleOf, loadAccess, postOf, projectsFor, viewerOf } from './access.ts'
+import { type Access, circleOf, isHeldFrom, loadAccess, postOf, projectsFor, viewerOf } from './access.ts'
 import { editionOf } from './recipients.ts'
+import { awaitsConfirmation } from './restore-hold.ts'
 import type { AccessServices, StoreServices } from './services.ts'
 
 /**
@@ -21,12 +22,13 @@ export async function outgoingSnapshot(
   return (await deps.incomplete.get(account, snapshot.package.blob))?.whole ?? snapshot
 }
 
-/** An own share as `actor` (undefined: anonymous) gets it, if they may view it. */
+/** An own share as `actor` (undefined: anonymous) gets it, if they may view it. Error: `unavailable` during a restore's hold, unless `skipsHeld`. */
 export async function visiblePost(
   deps: AccessServices & Pick<StoreServices, 'incomplete'>,
   account: Did,
   id: string,
   actor?: string,
+  { skipsHeld = false } = {},
 ): Promise<StoredPost | undefined> {
   const access = await loadAccess(deps, account, id)
   if (!access || access.share.unapplied) return undefined
@@ -34,5 +36,6 @@ export async function visiblePost(
   if (!snapshot) return undefined
   const permissions = permissionsOf(access.facts, await viewerOf(deps, access, actor))
   if (!permissions.view) return undefined
+  if (await isHeldFrom(deps, access, actor)) return skipsHeld ? undefined : Promise.reject(awaitsConfirmation())
   return { ...postOf(access, snapshot, permissions), ...projectsFor(access, actor && circleOf(access, actor)) }
 }

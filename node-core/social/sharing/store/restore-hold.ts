@@ -1,50 +1,65 @@
-/** The links that a restore brought back, which the user may have revoked after the backup. */
-import type { restoredLinks } from '../../../contract/api/social/restored-links.ts'
+/**
+ * The user may have revoked or corrected a share after the backup, so a restored share gets no new reader until the user confirms.
+ * Its audience and its progress stay as they are: an empty audience would delete the post everywhere, and a new revision would
+ * outrank the correction that a friend returns.
+ */
+import type { RestoredShares } from '../../../contract/api/social/restored-links.ts'
+import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import type { Handlers, Output } from '../../../contract/method.ts'
-import { restoredLinkStates, restoreOf } from '../../reconcile/index.ts'
+import { restoreOf } from '../../reconcile/index.ts'
+import type { Progress } from '../rules/progress.ts'
 import type { StoredShare } from '../rules/share-record.ts'
-import { shares, titleOf } from './collections.ts'
+import { progresses, shares, titleOf } from './collections.ts'
 import type { StoreServices } from './services.ts'
 
-/** When the restored backup was made, if the user has not checked its links yet. */
-async function uncheckedBackup({ context }: Pick<StoreServices, 'context'>, account: Did): Promise<number | undefined> {
-  const restore = await restoreOf(context.reader, context.accountOf(account).id)
-  return restore?.isChecked === false ? restore.backup : undefined
+type Deps = Pick<StoreServices, 'context'>
+type Restore = Awaited<ReturnType<typeof restoreOf>>
+
+const lastRestore = ({ context }: Deps, account: Did): Promise<Restore> =>
+  restoreOf(context.reader, context.accountOf(account).id)
+
+const closesLink = (restore: Restore, { created }: StoredShare): boolean =>
+  restore?.isChecked === false && created <= restore.backup
+
+/** A later version that a friend has returned is no longer the backup's. */
+const holds = (restore: Restore, { created }: StoredShare, { returned, version = 0 }: Partial<Progress> = {}): boolean =>
+  restore?.isHeld === true && created <= restore.backup && !(returned && version > restore.backup)
+
+/** Whether a share's link stays closed until the user has checked it. No friend knows whether a link was turned off. */
+export const awaitsCheck = async (deps: Deps, account: Did, share: StoredShare): Promise<boolean> =>
+  closesLink(await lastRestore(deps, account), share)
+
+export const isOnRestoreHold = async (deps: Deps, account: Did, share: StoredShare, progress: Progress): Promise<boolean> =>
+  holds(await lastRestore(deps, account), share, progress)
+
+/** The time of the backup, while what it brought back is on hold. */
+export async function heldBackup(deps: Deps, account: Did): Promise<number | undefined> {
+  const restore = await lastRestore(deps, account)
+  return restore?.isHeld ? restore.backup : undefined
 }
 
-/** Whether a share's link stays closed until the user has checked it. */
-export const awaitsCheck = async (
-  deps: Pick<StoreServices, 'context'>,
-  account: Did,
-  { created }: StoredShare,
-): Promise<boolean> => created <= ((await uncheckedBackup(deps, account)) ?? 0)
+/** Not `not-found`, which makes readers and Fediverse servers delete their copy of a public post. */
+export const awaitsConfirmation = (): VivimError =>
+  new VivimError('unavailable', 'This post is not available now. Try again later.')
 
 /** A link that is on a link host is listed too, because its key also opens the share on the node's own address. */
-export function restoredLinkHandlers(deps: Pick<StoreServices, 'context'>): Handlers<typeof restoredLinks> {
-  const { accountOf, changes, clock, problems, records, writer } = deps.context
-
-  async function list(account: Did): Promise<Output<(typeof restoredLinks)['shares.restored-links']>> {
-    const backup = await uncheckedBackup(deps, account)
-    const items = []
-    for (const { value: share } of backup ? await records(account).all(shares) : []) {
-      const { id, created, snapshot, draft, policy } = share
-      const isLive = snapshot && !draft && policy.link && (policy.expires ?? Infinity) > clock.now()
-      if (isLive && created <= (backup ?? 0)) items.push({ id, created, title: titleOf(share) ?? null })
-    }
-    return { items, next: null, closed: backup !== undefined }
-  }
-  problems.derive(async (account) =>
-    (await list(account)).items.map(({ id, title }) => ({ kind: 'links-restored', subject: title ?? id })),
+export async function restoredShares(deps: Deps, account: Did): Promise<RestoredShares> {
+  const restore = await lastRestore(deps, account)
+  if (!restore || restore.isChecked) return { items: [], next: null, closed: false }
+  const { clock, records } = deps.context
+  const live = (await records(account).all(shares))
+    .map(({ value }) => value)
+    .filter(({ snapshot, draft, policy }) => snapshot && !draft && (policy.expires ?? Infinity) > clock.now())
+  const sent = await records(account).getMany(
+    progresses,
+    live.map(({ id }) => id),
   )
-
-  return {
-    'shares.restored-links': (_, { account }) => list(account),
-    async 'shares.keep-links'(_, { account }) {
-      const sql = `UPDATE restored SET links = ${restoredLinkStates.checked} WHERE account = ?`
-      await writer.execute([{ sql, parameters: [accountOf(account).id] }])
-      changes.announce(account, [{ kind: 'account' }])
-      return {}
-    },
-  }
+  const items = live.flatMap((share, at) => {
+    const { id, created, policy } = share
+    const link = policy.link && closesLink(restore, share)
+    return link || holds(restore, share, sent[at])
+      ? { id, created, title: titleOf(share) ?? null, link, public: policy.public }
+      : []
+  })
+  return { items, next: null, closed: true }
 }

@@ -1,0 +1,88 @@
+/** Someone who has lost the data folder gets the account back with only a browser. */
+import { copyFile, mkdir, readdir, stat, truncate } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { changeSettings } from '../../node-core/config/change-settings.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { pushRoute } from '../kit/browser/push-route.ts'
+import { signedInBrowser } from '../kit/browser/signed-in.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { warmMachine } from '../kit/nodes/machine.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { requires } from '../kit/requires.ts'
+import { follow, publish } from '../kit/social/feed.ts'
+
+const pictures = process.env['VIVIM_TEST_PICTURES']
+
+it('restores the library, friends and shares, after a wrong phrase and a damaged backup', {
+  timeout: 240_000,
+}, async (context) => {
+  await requires(context, 'chromium')
+  await using lost = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  await using machine = await warmMachine()
+  await lost.call('library.capture', { text: 'Leeks in April' })
+  await Promise.all([follow(bo, lost), follow(lost, bo)])
+  const post = await publish(lost, 'Sowing day')
+  const disk = join(machine.environment['HOME'] ?? '', 'Disk')
+  await mkdir(join(disk, 'Broken'), { recursive: true })
+  const { path } = await lost.call('backups.create', { path: disk })
+  const damaged = join(disk, 'Broken', 'cut.backup')
+  await copyFile(path, damaged)
+  await truncate(damaged, (await stat(damaged)).size - 10)
+  const [{ phrase }, wrong] = [await lost.call('account.phrase', {}), await bo.call('account.phrase', {})]
+  await lost.stop()
+
+  // This gives the node a public URL, and so its pages.
+  await changeSettings(machine.data, { allowLoopbackPeers: true })
+  await using browser = await signedInBrowser(machine)
+  const { page, node } = browser
+  async function shoot(name: string): Promise<void> {
+    expect(await axeFindings(page)).toEqual([])
+    for (const width of pictures ? [390, 1280] : []) {
+      await page.setViewportSize({ width, height: 800 })
+      await page.screenshot({ path: join(pictures ?? '', `${name}-${width}.png`) })
+    }
+  }
+  async function choose(words: string, ...names: string[]): Promise<void> {
+    await page.getByRole('textbox').fill(words)
+    await press(page, 'Choose the backup…')
+    for (const name of names) await page.getByRole('dialog').getByRole('button', { name, exact: true }).click()
+  }
+  await pushRoute(page, '/restore')
+  const newest = 'Restore the newest backup here'
+  const before = await readdir(machine.data)
+  await choose(wrong.phrase, 'Disk', newest)
+  await page.getByRole('alert').getByText('belongs to another account').waitFor()
+  await shoot('restore-wrong')
+  await choose(phrase, 'Disk', 'Broken', 'cut.backup')
+  await page
+    .getByRole('alert')
+    .getByText(/damaged/i)
+    .first()
+    .waitFor()
+  expect(await readdir(machine.data)).toEqual(before)
+
+  await choose(phrase, 'Disk')
+  await page.getByRole('button', { name: /\.backup$/ }).waitFor()
+  await shoot('restore-choose')
+  await page.getByRole('button', { name: newest }).dblclick()
+  await page.getByRole('heading', { name: 'What a restore does not bring back' }).waitFor()
+  await page.getByRole('link', { name: 'Sowing day' }).waitFor()
+  await shoot('restore-finish')
+  const status = async () => (await fetch(`${node.origin}/@ada/${post}`)).status
+  await expect.poll(status).toBe(503)
+  await press(page, 'Confirm the remaining shares')
+  expect(await status()).toBe(200)
+  // The proof outlasts the restart, so backups can be set up again without a terminal.
+  await press(page, 'Choose a backup folder')
+  await page.getByRole('dialog').getByRole('button', { name: 'Disk', exact: true }).waitFor()
+  await page.keyboard.press('Escape')
+  for (const [route, text] of [
+    ['/people', 'bo'],
+    ['/', 'Leeks in April'],
+  ]) {
+    await pushRoute(page, route)
+    await page.locator('main').getByText(text).first().waitFor()
+  }
+})
