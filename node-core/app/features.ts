@@ -200,6 +200,12 @@ export const features = socialFeatures
       })
     },
   })
+  .add('privateSearchProblems', {
+    async create({ problems }, { savedSearches, dispatch }) {
+      problems.derive((account) => savedSearches.ignoredBy(account, () => internalApi(dispatch(), account)('computers.list', {})))
+      return {}
+    },
+  })
   .add('status', {
     hosted: ['status.get', 'account.get', 'storage.get'],
     create: async (context, { store, blobs, imports, sync, urls }) =>

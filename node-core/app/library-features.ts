@@ -111,13 +111,22 @@ export const libraryFeatures = featureList<LibraryCore>()
     hosted: ['upgrade-copies.list'],
     create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
   })
+  .add('savedSearches', {
+    hosted: ['saved-searches'],
+    async create(context, { store: { generation }, library: { projects, unscoped, handlers } }) {
+      const { createSavedSearches } = await import('../library/saved-searches/saved-searches.ts')
+      const deps = { generation, select: unscoped.select, groupsOf: projects.index.groups, snippets: handlers }
+      return createSavedSearches(context, deps)
+    },
+  })
   .add('scopes', {
-    async create({ accountOf }, { store, library: { library, projects, damage }, later }) {
+    async create({ accountOf }, { store, library: { library, projects, damage }, savedSearches, later }) {
       const { createScopes } = await import('../library/projects/scopes.ts')
       const unchecked = createScopes({
         library,
         accountOf,
         groupsOf: projects.index.groups,
+        newlyPrivate: savedSearches.newlyPrivate,
         generation: store.generation,
         posts: async () => (await later()).postSources,
       })
@@ -161,6 +170,18 @@ export const libraryFeatures = featureList<LibraryCore>()
         }),
       }
     },
+  })
+  .add('bulk', {
+    async create({ accountOf }, { store: { append }, library: { library, unscoped }, scopes: { scopeOf }, later }) {
+      const { bulkHandlers } = await import('../library/bulk/handlers.ts')
+      const tokensOf = async (account: Did) => (await later()).tokens.list(account)
+      return { handlers: bulkHandlers({ library, accountOf, append, select: unscoped.select, scopeOf, tokensOf }) }
+    },
+  })
+  .add('libraryOverview', {
+    hosted: ['library.months', 'library.subjects'],
+    create: async (context, { store: { generation }, library: { library, unscoped } }) =>
+      (await import('../library/overview/overview.ts')).createLibraryOverview(context, { library, generation, ...unscoped }),
   })
   .add('workAhead', {
     create: async (context, { store: { workPolicy }, imports: { jobs } }) => ({

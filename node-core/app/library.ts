@@ -147,6 +147,8 @@ export async function createLibraryFeature(
   }
   return {
     library,
+    /** These read everything, so their results must never reach a token. */
+    unscoped: { select: searcher.select, subjects: searcher.subjects },
     postEngine,
     projects,
     damage,

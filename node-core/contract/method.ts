@@ -28,6 +28,15 @@ export type Rights = Pick<CallBase, 'session' | 'permissions'>
 export const lacks = ({ session, permissions }: Rights, permission: Permission): boolean =>
   session?.startsWith(API_TOKEN_SESSION) === true && !permissions?.includes(permission)
 
+/** Whether the caller is an API token that can read the library. */
+export const isReadingToken = ({
+  session,
+  capabilities,
+}: {
+  session?: SessionId | undefined
+  capabilities: readonly Capability[]
+}): boolean => session?.startsWith(API_TOKEN_SESSION) === true && capabilities.includes('read')
+
 /**
  * Access level, required on every method. `open`: anyone. `session`: a session with the method's capability, or the local
  * socket. `local`: only the owner's local socket.

@@ -41,6 +41,11 @@ const kinds = {
     action: 'Update VIVIM on it.',
     screen: '/settings/devices',
   },
+  'private-search-ignored': {
+    text: 'Your computer “{subject}” runs a VIVIM before 0.11.0, which ignores “Keep such chats private”. Its assistants may read new chats that match.',
+    action: 'Update VIVIM on it.',
+    screen: '/settings/devices',
+  },
   'device-forked': {
     text: 'This computer is read-only, because its key was used in two places, as by a copy of its data folder.',
     action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',

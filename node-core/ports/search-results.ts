@@ -13,6 +13,9 @@ export interface MatchFilter {
   private?: boolean | undefined
   tag?: readonly string[] | undefined
   made?: readonly string[] | undefined
+  minQuestions?: number | undefined
+  maxQuestions?: number | undefined
+  lastBefore?: number | undefined
   archived?: boolean | undefined
   starred?: boolean | undefined
   inferred?: boolean | undefined

@@ -26,6 +26,10 @@ export function matchesFilters(head: Head, filters: Filters): boolean {
     return false
   if (from !== undefined && (lastMessageOf(head) ?? 0) < from) return false
   if (to !== undefined && (head.created ?? 0) >= to) return false
+  if (filters.lastBefore !== undefined && (lastMessageOf(head) ?? 0) >= filters.lastBefore) return false
+  // The copy knows only the sum of prompts and answers.
+  const questions = Math.ceil((head.length ?? head.messages) / 2)
+  if (questions < (filters.minQuestions ?? 0) || questions > (filters.maxQuestions ?? questions)) return false
   if (filters.import !== undefined && !head.imports.includes(filters.import)) return false
   return (['archived', 'starred', 'inferred', 'private'] as const).every(
     (name) => filters[name] === undefined || filters[name] === head[name],

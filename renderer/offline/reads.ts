@@ -2,6 +2,7 @@
 
 import type { z } from 'zod'
 import { accounts } from '../../node-core/contract/api/account.ts'
+import { bulk } from '../../node-core/contract/api/library/bulk.ts'
 import { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import { imports } from '../../node-core/contract/api/library/imports.ts'
 import { notes } from '../../node-core/contract/api/library/notes.ts'
@@ -11,7 +12,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, MessageId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { type Note, type OfflineCache, type Path, standaloneKey } from './cache.ts'
-import { cursorFor, facetsOf, listCached, offsetIn } from './listing.ts'
+import { cursorFor, facetsOf, listCached, matchesFilters, offsetIn } from './listing.ts'
 import { createOfflineSearch, type Hit, type SearchInput } from './search.ts'
 
 /** An offline handler. Throws `not-found` as the node would, or `unavailable` on a cache miss. */
@@ -42,6 +43,12 @@ export function createReadHandlers(
     return head
   }
   add(conversations['conversations.list'], async (input) => listCached(await held.heads(), input))
+  add(bulk['conversations.select'], async ({ q, ...filters }) => {
+    // Only the node knows every conversation that has some words.
+    if (q) throw notCached()
+    const heads = (await held.heads()).filter((head) => head.kind === null && matchesFilters(head, filters))
+    return { items: heads.map((head) => ({ id: head.id, archived: head.archived, private: head.private })), next: null }
+  })
   add(conversations['conversations.get'], ({ conversation }) => headOf(conversation))
   add(conversations['facets.get'], async () => facetsOf(await held.heads()))
   add(conversations['conversations.units'], async (input) => {

@@ -1,5 +1,6 @@
 /** Offline writes: queues signed events and updates the cache immediately. */
 import type { z } from 'zod'
+import { bulk } from '../../node-core/contract/api/library/bulk.ts'
 import { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import { liveNotes } from '../../node-core/contract/api/library/live-notes.ts'
 import { notes } from '../../node-core/contract/api/library/notes.ts'
@@ -147,7 +148,12 @@ export function createWriteHandlers({ account, held, append, now, random }: Writ
     return {}
   })
 
-  add(conversations['conversations.edit'], async ({ conversation, title, archived, starred }) => {
+  async function edit({
+    conversation,
+    title,
+    archived,
+    starred,
+  }: z.output<(typeof conversations)['conversations.edit']['input']>) {
     const head = await headOf(conversation)
     // Only the node knows the imported values, so reverting to them needs a connection.
     if (title === null || archived === null || starred === null) throw notCached()
@@ -162,6 +168,22 @@ export function createWriteHandlers({ account, held, append, now, random }: Writ
     const after: Head = { ...head, ...fields }
     await held.change(conversation, 'head', () => after)
     return after
+  }
+  add(conversations['conversations.edit'], edit)
+
+  add(bulk['conversations.tag'], async ({ conversations: ids, tag: name, on, preview }) => {
+    const heads = await Promise.all([...new Set(ids)].map(headOf))
+    const changed = heads
+      .filter(({ tags }) => tags.some((one) => one.toLowerCase() === name.toLowerCase()) !== on)
+      .map(({ id }) => id)
+    for (const id of preview ? [] : changed) await tag(id, name, on)
+    return { changed, missing: 0, widened: [] }
+  })
+  add(bulk['conversations.archive'], async ({ conversations: ids, archived }) => {
+    const heads = await Promise.all([...new Set(ids)].map(headOf))
+    const changed = heads.filter((head) => head.archived !== archived).map(({ id }) => id)
+    for (const conversation of changed) await edit({ conversation, archived })
+    return { changed, missing: 0 }
   })
   return writes
 }

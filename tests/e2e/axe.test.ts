@@ -285,6 +285,8 @@ const states: readonly State[] = [
     async show(screen) {
       await screen.at('/import')
       await screen.page.getByRole('main').locator('a[href^="/import/"]:not([href$="/extension"])').first().click()
+      const details = screen.page.locator('details', { hasText: screen.say('organize.report.details') })
+      await details.evaluate((element) => element.setAttribute('open', ''))
       await screen.page.getByText(screen.say('imports.figures'), { exact: true }).waitFor()
     },
   },

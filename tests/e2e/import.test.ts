@@ -172,6 +172,7 @@ describe('an import', () => {
     await link('View report').click()
     await heading(basename(path)).waitFor()
     await page.getByText(`${truth.conversations} conversations are new.`).waitFor()
+    await page.getByText('Warnings and figures').click()
     const figure = (name: string) => page.getByRole('row', { name }).getByRole('cell')
     await expect.poll(() => figure('On other branches').textContent()).toBe(`${truth.branchMessages}`)
     await expect.poll(() => figure('Attachments not in the export').textContent()).toBe(`${truth.images}`)

@@ -248,6 +248,7 @@ const figure = (page: Page, name: string): Locator =>
 async function reads(page: Page, truth: Truth): Promise<void> {
   const count = (number: number) => number.toLocaleString('en')
   await page.getByText(`${count(truth.conversations ?? 0)} conversations are new.`).waitFor()
+  if (truth.unreadableConversations === 0) await page.getByText('Warnings and figures').click()
   const figures = { 'In the export': truth.messages, 'On other branches': truth.branchMessages }
   for (const [name, number] of Object.entries(figures))
     await expect.poll(() => figure(page, name).textContent(), { message: name }).toBe(count(number))

@@ -37,7 +37,10 @@ export const protectiveWithoutStep: Record<string, string[]> = {
     ...['profile.set', 'profile.remove-avatar', 'presence.set', 'calls.configure', 'models.remove'],
     ...['people.mute', 'requests.decline', 'feed.unlike', 'feed.unreshare'],
   ],
-  'It does for many things what a step does for one': ['projects.update', 'projects.answer', 'feed.remove-copies'],
+  'It does for many things what a step does for one': [
+    ...['projects.update', 'projects.answer', 'feed.remove-copies'],
+    ...['saved-searches.save', 'saved-searches.update'],
+  ],
   'The simulator’s `life` schedules cover lost devices': ['devices.review'],
   'It concerns a party that this world lacks: a newcomer, an operator, Delta Chat, a link host or a web assistant': [
     ...['invites.revoke', 'reports.take-down', 'delta-chat.remove', 'delta-chat.revoke-device', 'delta-chat.revoke-phone'],

@@ -34,6 +34,7 @@ type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
   `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
+  minQuestions maxQuestions lastBefore folded timeZone wait search filters keepsPrivate
   restore backupKey lacks marker remote assistants
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
   headings add newMessages accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
@@ -57,6 +58,7 @@ const otherFields = new Set(
 /** Inputs of each method that takes ids, made of A's. Several where an id can stand in several ways. */
 const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<string, unknown>[] } = {
   'conversations.list': ({ import: one }) => [{ import: one }],
+  'conversations.select': ({ import: one }) => [{ import: one }],
   'continuations.prepare': ({ conversation }) => [{ id: conversation }],
   'computers.prefer': ({ device }) => [{ device }],
   'computers.send': ({ conversation, device }) => [{ conversation }, { conversation, device }],
@@ -140,6 +142,7 @@ const listings = new Set<string>([
   'positions.list',
   'stars.list',
   'conversations.list',
+  'conversations.select',
   'tags.list',
   'notes.list',
   'search.find',

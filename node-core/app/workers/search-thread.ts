@@ -10,12 +10,13 @@ import type { FacetLookup } from '../../library/conversations/facets/facet-index
 import { createLibrary } from '../../library/conversations/reading/read.ts'
 import { createHitResolver } from '../../library/conversations/reading/search-results.ts'
 import { createFind, type FindInput, type FindOutput } from '../../library/search/find.ts'
-import type { List, ReadTexts } from '../../library/search/index.ts'
+import type { FoundSubject, List, ReadTexts, SelectInput } from '../../library/search/index.ts'
 import { createSearchIndexes } from '../../library/search/indexes.ts'
 import { createStoredVectors } from '../../library/search/meaning/stored.ts'
 import { type PostQuery, rankPosts } from '../../library/search/posts/rank.ts'
 import { postReader } from '../../library/search/posts/tables.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
+import { createSelect } from '../../library/search/select.ts'
 import { storedCredentials } from '../../library/sessions/stored-credentials.ts'
 import { collect } from '../../util/collect.ts'
 import { connect, expose } from '../../util/rpc.ts'
@@ -35,6 +36,8 @@ export interface SearchThread {
   /** `generation` is the store's. `id` names the search for `cancel`. */
   find(id: number, account: number, input: FindInput, generation: number): Promise<FindOutput>
   related(id: number, account: number, input: RelatedInput, generation: number): Promise<RelatedOutput>
+  select(id: number, account: number, input: SelectInput, generation: number): Promise<number[]>
+  subjects(id: number, account: number, conversations: number[], generation: number): Promise<FoundSubject[]>
   posts(id: number, account: number, input: PostQuery & { withoutSecrets: boolean }, generation: number): Promise<List>
   cancel(id: number): Promise<void>
   /** Clears the caches. */
@@ -115,6 +118,10 @@ expose(port, {
   },
   find: cancellable(createFind(deps)),
   related: cancellable(createFindRelated(deps)),
+  select: cancellable(createSelect(deps)),
+  subjects: cancellable(async (account, conversations, signal) =>
+    (await import('../../library/search/subjects/subjects.ts')).createFindSubjects(deps)(account, conversations, signal),
+  ),
   posts: cancellable((account, { withoutSecrets, ...query }, signal, id) =>
     rankPosts(postIndexes.of(account), query, withoutSecrets ? (hits) => host.readPassages(id, hits) : undefined, signal),
   ),

@@ -9,7 +9,15 @@ import type { OpenAccount } from '../../base/accounts.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FindInput, FindOutput } from '../../library/search/find.ts'
-import type { List, PostQuery, ReadTexts, RelatedInput, RelatedOutput } from '../../library/search/index.ts'
+import type {
+  FoundSubject,
+  List,
+  PostQuery,
+  ReadTexts,
+  RelatedInput,
+  RelatedOutput,
+  SelectInput,
+} from '../../library/search/index.ts'
 import { connect, expose } from '../../util/rpc.ts'
 import { threadEntry } from './entry.ts'
 import type { PassageHost, SearchData, SearchHost, SearchThread } from './search-thread.ts'
@@ -36,6 +44,10 @@ export interface Searcher {
   find(account: OpenAccount, input: FindInput, signal: AbortSignal): Promise<FindOutput>
   /** Like `find`. */
   related(account: OpenAccount, input: RelatedInput, signal: AbortSignal): Promise<RelatedOutput>
+  /** Like `find`. The result holds local ids. */
+  select(account: OpenAccount, input: SelectInput, signal: AbortSignal): Promise<number[]>
+  /** Like `find`. It reads the conversations with these local ids. */
+  subjects(account: OpenAccount, conversations: number[], signal: AbortSignal): Promise<FoundSubject[]>
   /** Like `find`. With `read`, words inside credentials match nothing. */
   posts(account: OpenAccount, query: PostQuery, read: ReadTexts | undefined, signal: AbortSignal): Promise<List>
   /** Drops an account's keys from the thread. */
@@ -123,6 +135,9 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
     find: (account, input, signal) => run(account, signal, (thread, id) => thread.find(id, account.id, input, generation())),
     related: (account, input, signal) =>
       run(account, signal, (thread, id) => thread.related(id, account.id, input, generation())),
+    select: (account, input, signal) => run(account, signal, (thread, id) => thread.select(id, account.id, input, generation())),
+    subjects: (account, conversations, signal) =>
+      run(account, signal, (thread, id) => thread.subjects(id, account.id, conversations, generation())),
     posts: (account, query, read, signal) =>
       run(account, signal, (thread, id) => {
         if (read) readers.set(id, read)

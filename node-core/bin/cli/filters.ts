@@ -1,3 +1,4 @@
+import { VivimError } from '../../contract/errors.ts'
 import { edgeOf } from '../../text/dates.ts'
 import type { Options, Values } from './options.ts'
 import { validators } from './values/validators.ts'
@@ -37,6 +38,18 @@ export function filtersOf({ source, model, project, tag, from, to }: Values<type
     ...(from === undefined ? {} : { from: edgeOf(from, 'start') }),
     ...(to === undefined ? {} : { to: edgeOf(to, 'end') }),
   }
+}
+
+export const questionsOption = {
+  questions: { type: 'string', value: 'N', takes: validators.name, summary: 'only with this many questions: 1, 2-5 or 10-' },
+} as const satisfies Options
+
+export function questionsOf({ questions }: Values<typeof questionsOption>): { minQuestions?: number; maxQuestions?: number } {
+  if (questions === undefined) return {}
+  const [, least, most = least] = /^(\d{1,6})(?:-(\d{0,6}))?$/.exec(questions) ?? []
+  if (!least || (most && Number(most) < Number(least)))
+    throw new VivimError('bad-request', '--questions takes a number or a range, such as 1, 2-5 or 10-.')
+  return { minQuestions: Number(least), ...(most && { maxQuestions: Number(most) }) }
 }
 
 /** Drops the empty lists. */

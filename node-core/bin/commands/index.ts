@@ -21,6 +21,7 @@ import { importsCommands } from './library/imports.ts'
 import { listCommand } from './library/list.ts'
 import { mcpCommand } from './library/mcp.ts'
 import { noteCommands } from './library/notes.ts'
+import { organizeCommands } from './library/organize.ts'
 import { projectCommands } from './library/projects.ts'
 import { searchCommand } from './library/search.ts'
 import { setupCommand } from './library/setup.ts'
@@ -83,6 +84,7 @@ export const topics: readonly Topic[] = [
       captureCommand,
       ...projectCommands,
       ...noteCommands,
+      ...organizeCommands,
       deleteCommand,
       ...importsCommands,
       ...uploadsCommands,

@@ -14,6 +14,7 @@ import { hosting } from './hosting.ts'
 import { agents } from './library/agents.ts'
 import { positions, stars, visits } from './library/bookmarks.ts'
 import { brief } from './library/brief.ts'
+import { bulk } from './library/bulk.ts'
 import { capture, extensionPairing } from './library/capture.ts'
 import { conversations } from './library/conversations.ts'
 import { copies } from './library/copies.ts'
@@ -22,7 +23,9 @@ import { chosenExports } from './library/exports.ts'
 import { imports } from './library/imports.ts'
 import { liveNotes } from './library/live-notes.ts'
 import { notes } from './library/notes.ts'
+import { libraryOverview } from './library/overview.ts'
 import { projects } from './library/projects.ts'
+import { savedSearches } from './library/saved-searches.ts'
 import { search } from './library/search.ts'
 import { sessions } from './library/sessions.ts'
 import { snippets } from './library/snippets.ts'
@@ -93,6 +96,9 @@ export const api = {
   ...connection,
   ...overview,
   ...conversations,
+  ...bulk,
+  ...libraryOverview,
+  ...savedSearches,
   ...copies,
   ...deleting,
   ...projects,

@@ -7,6 +7,7 @@ import { type Capture, type ChatSite, linkSiteOf } from '../../contract/capture.
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
+import { isReadingToken } from '../../contract/method.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { Library } from '../conversations/index.ts'
 import type { ImportJobs } from '../imports/index.ts'
@@ -30,6 +31,7 @@ interface CaptureDeps {
 interface SaveOptions {
   automatic?: ChatSite | undefined
   isPrivate?: boolean | undefined
+  byReader: boolean
   restoresDeleted: boolean
 }
 
@@ -87,7 +89,7 @@ export function createCapture(
     name: string,
     bytes: Bytes,
     signal: AbortSignal,
-    { automatic, isPrivate, restoresDeleted }: SaveOptions,
+    { automatic, isPrivate, restoresDeleted, byReader }: SaveOptions,
   ): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
@@ -96,6 +98,7 @@ export function createCapture(
       ...repeated,
       private: isPrivate,
       restoresDeleted,
+      byReader,
     })
     const late = new AbortController()
     const cancelTimer = context.after(WAIT_MS, () => late.abort())
@@ -151,9 +154,10 @@ export function createCapture(
         if (databaseUrl !== undefined) throw new VivimError('forbidden', 'A cluster has no browser. Download the extension.')
         return { path: await extensionFolder.write() }
       },
-      'extension.capture': ({ automatic }, { account, body, signal }) =>
+      'extension.capture': ({ automatic }, { account, body, signal, session, capabilities }) =>
         save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, {
           automatic,
+          byReader: isReadingToken({ session, capabilities }),
           // A click on the extension asks for this very conversation.
           restoresDeleted: !automatic,
         }),
@@ -167,7 +171,7 @@ export function createCapture(
         await refused.forget(account, url)
         return {}
       },
-      async 'captures.paste'(input, { account, body, signal }) {
+      async 'captures.paste'(input, { account, body, signal, session, capabilities }) {
         const answer = answerIn(input)
         const text = await readText(limited(body.bytes))
         if (text.trim() === '') throw new VivimError('import-empty')
@@ -177,6 +181,7 @@ export function createCapture(
           : { site: 'text', replies: [text], ...answer }
         return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal, {
           isPrivate: input.private,
+          byReader: isReadingToken({ session, capabilities }),
           restoresDeleted: input.keepDeleted === false,
         })
       },

@@ -6,7 +6,7 @@ import { type ConversationId, type Did, fromBase32, type MessageId, splitMessage
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import { hexOf } from '../../util/bytes.ts'
-import { deleteConversation } from './deletion/deletion.ts'
+import { deleteConversations } from './deletion/deletion.ts'
 import { facetCounts } from './facets/facet-counts.ts'
 import { tagsOfMany } from './facets/tag-reads.ts'
 import { detailOf } from './reading/detail.ts'
@@ -133,8 +133,11 @@ export function libraryHandlers({
       ])
       return detail(account, conversation)
     },
-    'conversations.delete': ({ conversation }, call) =>
-      deleteConversation({ library, append }, scoped(accountOf, call), conversation),
+    async 'conversations.delete'({ conversation }, call) {
+      const account = scoped(accountOf, call)
+      await deleteConversations({ library, append }, account, async () => [await library.find(account, conversation)])
+      return {}
+    },
     async 'messages.get'({ message: id }, call) {
       const { tree, entry, message } = await one(scoped(accountOf, call), id)
       return messageView(tree.id, entry, message)

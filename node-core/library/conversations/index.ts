@@ -2,7 +2,7 @@
 
 export { everyItem } from './copies.ts'
 export { deletedAmong, hasDeleted, lastDeletion, statesOf } from './deletion/deleted.ts'
-export { digestParts } from './deletion/deletion.ts'
+export { deleteConversations, digestParts } from './deletion/deletion.ts'
 export { erasableImports } from './deletion/erasable.ts'
 export { leftoverTombstones } from './deletion/leftover.ts'
 export { keptNotesHolder, markEarlierKeptNotes } from './deletion/unseen-notes.ts'

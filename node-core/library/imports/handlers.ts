@@ -5,7 +5,7 @@ import type { FindOutdatedShares, imports } from '../../contract/api/library/imp
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
-import type { Handlers, Input } from '../../contract/method.ts'
+import { type Handlers, type Input, isReadingToken } from '../../contract/method.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
@@ -110,11 +110,17 @@ export function importHandlers({
     return { record: { ...without(record, closed), name: closedName }, progress: progress && without(progress, closed) }
   }
 
+  const receive = async (
+    call: { account: Did } & Parameters<typeof isReadingToken>[0],
+    name: string,
+    bytes: AsyncIterable<Uint8Array>,
+    input: Parameters<typeof choicesIn>[0],
+  ) => runView(await jobs.receive(accountOf(call.account), name, bytes, { ...choicesIn(input), byReader: isReadingToken(call) }))
+
   return {
-    'imports.upload': async ({ name, ...input }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, body.bytes, choicesIn(input))),
-    'imports.upload-files': async ({ name, ...input }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)), choicesIn(input))),
+    'imports.upload': async ({ name, ...input }, call) => receive(call, name, call.body.bytes, input),
+    'imports.upload-files': async ({ name, ...input }, call) =>
+      receive(call, name, pack(folderEntries(name, call.body.files)), input),
     async 'imports.open'({ paths, ...input }, { account }) {
       if (!paths.every((path) => isAbsolute(path))) throw new VivimError('bad-request', 'paths: must be absolute.')
       const name = paths.length === 1 ? basename(paths[0] ?? '') : `${basename(paths[0] ?? '')} and ${paths.length - 1} more`

@@ -48,7 +48,7 @@ export interface ImportJobsDeps {
   /** Whether the import was undone, which hides its content. */
   isUndone(account: number, importId: Uint8Array): Promise<boolean>
   /** Called before and after each run of a private import, and before each of a download. */
-  privateImports: Record<'begin' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>> &
+  privateImports: Record<'begin' | 'beginByReader' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>> &
     Record<'beginDownload' | 'renameDownload', (account: ImportOwner, importId: Uint8Array, name: string) => Promise<void>>
   /** Called after a job ends, to schedule maintenance. */
   onEnd(account: number): void

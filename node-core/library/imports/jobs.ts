@@ -26,7 +26,7 @@ export interface ImportJobs {
     account: ImportOwner,
     name: string,
     bytes: AsyncIterable<Uint8Array>,
-    options?: Pick<ImportRecord, 'watched' | 'session' | 'answer' | 'private' | 'restoresDeleted'>,
+    options?: Pick<ImportRecord, 'watched' | 'session' | 'answer' | 'private' | 'restoresDeleted'> & { byReader?: boolean },
   ): Promise<ImportRecord>
   /** Like `receive`, for a token. The user's own imports go first. `ended` resolves when the job is no longer active. */
   receiveUpload(
@@ -208,7 +208,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     account: ImportOwner,
     name: string,
     bytes: AsyncIterable<Uint8Array>,
-    options?: Partial<ImportRecord>,
+    { byReader, ...options }: Partial<ImportRecord> & { byReader?: boolean } = {},
   ): Promise<Job> {
     const job = begin(account, { ...newRecord(name, 'receiving'), ...options })
     let staged: string | undefined
@@ -219,6 +219,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       })
       staged = received.name
       if (received.size === 0) throw new VivimError('import-empty')
+      if (byReader) await parts.privateImports.beginByReader(account, job.record.id)
       job.record = { ...job.record, staged }
       await enqueue(job)
       return job

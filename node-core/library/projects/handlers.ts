@@ -39,6 +39,7 @@ interface Plan {
   answers?: [question: string, isPrivate: boolean][]
   /** The download to open to assistants. */
   opened?: string
+  movedFrom?: ProjectChange['movedFrom']
 }
 interface Confirmation {
   preview?: boolean | undefined
@@ -100,7 +101,7 @@ export function projectHandlers(
     const account = accountOf(call.account)
     return inTurn(account.id, async (): Promise<ProjectChange> => {
       const before = await index.groups(account.id)
-      const { project, settings = [], choices = [], answers = [], opened } = await plan(before)
+      const { project, settings = [], choices = [], answers = [], opened, movedFrom } = await plan(before)
       const planned = group({
         ...before.input,
         settings: new Map([...before.input.settings, ...settings]),
@@ -149,7 +150,7 @@ export function projectHandlers(
         for (const [id, isPrivate] of answers) batch.put(privateAnswers, id, isPrivate)
         if (opened) await batch.delete(closedDownloads, opened)
       })
-      return effects
+      return { ...effects, ...(movedFrom && !isToken(call) && { movedFrom }) }
     })
   }
 
@@ -159,12 +160,9 @@ export function projectHandlers(
     ids: readonly ConversationId[],
     given: Choice,
   ): Promise<Plan['choices'] & {}> {
-    const choices = []
-    for (const id of new Set(ids)) {
-      const local = (await library.find(scoped(accountOf, call), id)).row.id
-      choices.push({ local, id, choice: { ...groups.input.choices.get(local), ...given } })
-    }
-    return choices
+    const locals = await library.existing(scoped(accountOf, call), ids)
+    if (locals.size < new Set(ids).size) throw new VivimError('not-found')
+    return [...locals].map(([id, local]) => ({ local, id, choice: { ...groups.input.choices.get(local), ...given } }))
   }
 
   return {
@@ -244,18 +242,23 @@ export function projectHandlers(
       change(call, confirmation, async (groups) => {
         const target = id === null ? undefined : await findProject(groups, call.scope, id)
         const choice = { project: target?.id, intoPrivate: target?.rule === 'private' }
+        const choices = await choose(call, groups, conversations, choice)
+        const origins = Map.groupBy(choices, ({ local }) => groups.find(groups.input.choices.get(local)?.project ?? '')?.id)
+        origins.delete(target?.id)
         return {
           project: target?.id,
           // The record keeps the project's id and name, whatever happens to the conversations that it came from.
           settings: target && !groups.input.settings.has(target.id) ? [[target.id, settingsOf(groups, target)]] : [],
-          choices: await choose(call, groups, conversations, choice),
+          choices,
+          movedFrom: [...origins].map(([from, some]) => ({ project: from ?? null, conversations: some.map((one) => one.id) })),
         }
       }),
     'projects.set-private': ({ conversations, private: isPrivate, ...confirmation }, call) =>
-      change(call, confirmation, async (groups) => ({
-        project: undefined,
-        choices: await choose(call, groups, conversations, decided(groups, isPrivate)),
-      })),
+      change(call, confirmation, async (groups) => {
+        const choices = await choose(call, groups, conversations, decided(groups, isPrivate))
+        // A token reaches only what is open. Its “not private” would exempt that from the searches that keep chats private.
+        return { project: undefined, choices: isToken(call) && !isPrivate ? [] : choices }
+      }),
     async 'projects.questions'(_, { account }) {
       return { items: await questionViews(library, accountOf(account), await groupsOf(account)), next: null }
     },

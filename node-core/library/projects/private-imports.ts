@@ -9,7 +9,7 @@ import { fromBase32, toBase32 } from '../../contract/ids.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { type AccountRef, headOf, rowsAt } from '../conversations/index.ts'
 import { closedDownloads } from './downloads.ts'
-import { type Choice, conversationChoices } from './records.ts'
+import { type Choice, conversationChoices, savedByReaders } from './records.ts'
 
 /** By import id. */
 const running = defineCollection({
@@ -38,10 +38,32 @@ const idsOf = ({ reader, keysOf }: Context, { id: account }: AccountRef, locals:
       .map(({ id }) => toBase32(id)),
   )
 
+/** Stores the Private record of these conversations. With `unlessLifted`, one whose Private the user has lifted stays open. */
+export async function storePrivate(
+  context: Context,
+  account: AccountRef,
+  locals: readonly number[],
+  unlessLifted = false,
+): Promise<void> {
+  await mapInSteps(await idsOf(context, account, locals), ROWS_PER_STEP, (ids) =>
+    context.records(account.did).update(async (batch) => {
+      for (const id of ids) {
+        const choice = await batch.get(conversationChoices, id)
+        if (!unlessLifted || choice?.private === undefined)
+          batch.put(conversationChoices, id, { ...choice, private: true, byUpload: undefined })
+      }
+      return []
+    }),
+  )
+}
+
 export const privateImports = (context: Context) => ({
   /** Must finish before the import stores anything. */
   beginDownload: (account: AccountRef, run: Uint8Array, name: string): Promise<void> =>
     context.records(account.did).update((batch) => batch.put(closedDownloads, toBase32(run), name)),
+  /** Must finish before the import stores anything. */
+  beginByReader: (account: AccountRef, run: Uint8Array): Promise<void> =>
+    context.records(account.did).update((batch) => batch.put(savedByReaders, toBase32(run), 'import')),
   renameDownload: (account: AccountRef, run: Uint8Array, name: string): Promise<void> =>
     context.records(account.did).update(async (batch) => {
       if (await batch.get(closedDownloads, toBase32(run))) batch.put(closedDownloads, toBase32(run), name)
@@ -50,19 +72,8 @@ export const privateImports = (context: Context) => ({
   begin: (account: AccountRef, run: Uint8Array): Promise<void> =>
     context.records(account.did).update((batch) => batch.put(running, toBase32(run), true)),
   async end(account: AccountRef, run: Uint8Array): Promise<void> {
-    const records = context.records(account.did)
-    await mapInSteps(await idsOf(context, account, await localsOf(context, account, run)), ROWS_PER_STEP, (ids) =>
-      records.update(async (batch) => {
-        for (const id of ids)
-          batch.put(conversationChoices, id, {
-            ...(await batch.get(conversationChoices, id)),
-            private: true,
-            byUpload: undefined,
-          })
-        return []
-      }),
-    )
-    await records.update((batch) => batch.delete(running, toBase32(run)))
+    await storePrivate(context, account, await localsOf(context, account, run))
+    await context.records(account.did).update((batch) => batch.delete(running, toBase32(run)))
   },
 })
 

@@ -3,7 +3,7 @@
  * its repository, folder or service, so all of the account's computers derive them alike.
  */
 import { z } from 'zod'
-import { both, byField, type Collection, defineCollection, either } from '../../base/records/index.ts'
+import { both, byField, type Collection, defineCollection, either, lastWriter } from '../../base/records/index.ts'
 import { projectRules } from '../../contract/api/library/projects.ts'
 
 const settings = z.object({
@@ -77,6 +77,19 @@ export const conversationChoices: Collection<Choice> = defineCollection<Choice>(
       batch.put(conversationChoices, id, { ...restored, private: true, byUpload: later.byUpload })
     return undefined
   },
+})
+
+/**
+ * By import or conversation id: what a token saved that can also read. Saved searches do not make it private, or the token could
+ * learn their words by seeing which of its texts vanish.
+ */
+export const savedByReaders = defineCollection({
+  name: 'projects.saved-by-reader',
+  source: 'none',
+  subject: 'library',
+  schema: z.enum(['import', 'conversation']),
+  merge: lastWriter,
+  repeated: 'grant',
 })
 
 /** By question id: whether what was asked about is private. */

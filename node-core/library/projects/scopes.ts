@@ -20,7 +20,7 @@ import {
   summaryOf,
   tagsOfMany,
 } from '../conversations/index.ts'
-import type { Groups } from './group.ts'
+import { type Groups, group } from './group.ts'
 import type { Group } from './group-types.ts'
 
 /** The conversations that posts came from, or were saved as. */
@@ -32,6 +32,8 @@ interface ScopeDeps {
   library: Library
   accountOf(did: Did): AccountRef
   groupsOf(account: number): Promise<Groups>
+  /** The conversations that a saved search keeps private, and that have no Private record yet. */
+  newlyPrivate?(account: AccountRef, groups: Groups): Promise<number[]>
   /** Increases with every commit. */
   generation(): number
   posts(): Promise<PostSources>
@@ -63,7 +65,7 @@ function keepOnly(open: Uint8Array, locals: Iterable<number>): Uint8Array {
   return kept
 }
 
-export function createScopes({ library, accountOf, groupsOf, generation, posts: postSources }: ScopeDeps): ScopeOf {
+export function createScopes({ library, accountOf, groupsOf, generation, newlyPrivate, posts: postSources }: ScopeDeps): ScopeOf {
   const { reader, facets } = library
   const known = new WeakMap<Groups, { generation: number; byLimits: Map<string, Visible> }>()
 
@@ -132,10 +134,20 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     ])
   }
 
+  /** The groups as they will be once the records are stored, so that a match's copies close with it. */
+  async function currentGroups(account: AccountRef): Promise<Groups> {
+    const stored = await groupsOf(account.id)
+    const found = (await newlyPrivate?.(account, stored)) ?? []
+    if (found.length === 0) return stored
+    const choices = new Map(stored.input.choices)
+    for (const local of found) choices.set(local, { ...choices.get(local), private: true })
+    return group({ ...stored.input, choices })
+  }
+
   async function visibleWith(account: AccountRef, { reads, tags = [], projects = [] }: Limits): Promise<Visible> {
     // The order matters: the groups must know of every conversation that gets a byte.
     const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account.id])
-    const groups = await groupsOf(account.id)
+    const groups = await currentGroups(account)
     // Stryker disable next-line OptionalChaining: `max` always gives a row.
     let open: Uint8Array = new Uint8Array((last?.id ?? 0) + 1).fill(1)
     // After the groups were read, which is when a damaged rule is found.

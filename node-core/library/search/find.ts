@@ -169,7 +169,6 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       const items = await viewsOf(account, await closeHits(account, close, isWanted), withoutSecrets, signal, true)
       return { items, next: null, total: items.length }
     }
-    const wanted = wantedRoles(kind, role)
     const index = indexOf(account)
     const typed = parseQuery(q, { lastIsPrefix: prefix, forms: true })
     const language = languageOf(typed, await index.language())
@@ -182,10 +181,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       limit: (skipped ?? 0) + limit,
       order: order === 'newest' ? 'newest' : 'best',
       conversation: await conversationFilter(texts, account, { ...others, model }, typed, open),
-      ...(wanted ? { roles: wanted } : {}),
-      ...(model ? { models: new Set(model) } : {}),
-      ...(from !== undefined ? { from: Math.ceil(from / 1000) } : {}),
-      ...(to !== undefined ? { to: Math.ceil(to / 1000) } : {}),
+      ...documentFilter(filters),
       ...(withoutSecrets && { read: readerFor(account, signal) }),
     }
     const query = await index.withStemForms(typed, language)
@@ -202,7 +198,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       },
     }
     // Other searches find a derived title's words in its prompt. Only the index can keep a credential from matching.
-    const isByTitle = wanted?.size === 1 && wanted.has(documentRoles.title) && !withoutSecrets
+    const isByTitle = options.roles?.size === 1 && options.roles.has(documentRoles.title) && !withoutSecrets
     const asked = isByTitle ? await withDerivedTitles(texts, account, stored) : stored
     const list: List = perConversation
       ? await listConversations(asked)
@@ -217,6 +213,16 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       total: list.total && list.total - (hits.length - items.length),
       ...(list.nearest && { nearest: true }),
     }
+  }
+}
+
+/** The filters that the index applies to single documents. */
+export function documentFilter({ kind, role, model, from, to }: Pick<FindInput, 'kind' | 'role' | 'model' | 'from' | 'to'>) {
+  return {
+    roles: wantedRoles(kind, role),
+    models: model && new Set(model),
+    from: from && Math.ceil(from / 1000),
+    to: to && Math.ceil(to / 1000),
   }
 }
 

@@ -38,7 +38,11 @@ export async function tagHits(texts: MatchSource, account: number, query: Query,
 }
 
 /** For a search of titles alone: matches each derived title in place of the stored one, which the index holds. */
-export async function withDerivedTitles(texts: MatchSource, account: number, asked: Asked): Promise<Asked> {
+export async function withDerivedTitles<T extends Pick<Asked, 'query' | 'options' | 'tagged'>>(
+  texts: MatchSource,
+  account: number,
+  asked: T,
+): Promise<T> {
   const { query, options, tagged } = asked
   const retitled = query.required.length > 0 ? await texts.retitled(account) : []
   if (retitled.length === 0) return asked

@@ -5,6 +5,7 @@ import { ErrorBoundary } from '../../components/boundary.tsx'
 import { Row } from '../../components/row.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { ProjectLinks } from '../../screens/library/project-links.tsx'
+import { SavedLinks } from '../../screens/search/saved/lazy-links.tsx'
 import { useText } from '../language/language.tsx'
 import { lazyComponent } from '../lazy-component.tsx'
 import css from './sidebar.module.css'
@@ -88,6 +89,7 @@ export function Sidebar({ settled, isFolded, scroller }: SidebarProps) {
           <section ref={links} className={css.links} aria-label={text('app.sidebar')}>
             <ErrorBoundary fallback={null}>
               {current === '/' && <ProjectLinks first={withConversations.test(path) ? 3 : 12} />}
+              {(current === '/' || current === '/search') && <SavedLinks />}
               {withCircles.test(path) && <CircleLinks />}
             </ErrorBoundary>
           </section>

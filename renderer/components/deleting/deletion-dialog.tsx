@@ -21,12 +21,23 @@ import css from './deletion-dialog.module.css'
 import { UpgradeCopy } from './upgrade-copy.tsx'
 
 interface DeletionProps {
-  readonly conversations: readonly { readonly id: ConversationId; readonly title: string | null | undefined }[]
+  readonly conversations: readonly { readonly id: ConversationId; readonly title?: string | null | undefined }[]
   readonly busy?: boolean
   readonly error?: unknown
   /** Deletes the conversations themselves. */
   readonly confirm: () => void
   readonly close: () => void
+}
+
+/** The dialog can close between the two clicks of a double click. The second would then open the row behind it. */
+function ignoreSecondClick(): void {
+  function swallow(event: MouseEvent): void {
+    if (event.detail < 2) return
+    event.preventDefault()
+    event.stopPropagation()
+  }
+  // The click that is being handled has passed this phase already.
+  window.addEventListener('click', swallow, { capture: true, once: true })
 }
 
 export default function DeletionDialog({ conversations, busy, error, confirm, close }: DeletionProps) {
@@ -80,10 +91,13 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
       action={text('library.delete.action')}
       danger
       busy={busy || removing.isPending || all.isFetching}
-      confirm={() => removing.run()}
+      confirm={() => {
+        ignoreSecondClick()
+        void removing.run()
+      }}
       close={close}
     >
-      {count === 1 && (
+      {count === 1 && conversations[0]?.title !== undefined && (
         <p dir="auto">
           <strong>{conversations[0]?.title || text('library.untitled')}</strong>
         </p>

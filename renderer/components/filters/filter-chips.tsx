@@ -71,10 +71,17 @@ function chipsOf(filters: Filters, defaults: Filters, text: Text, intl: IntlShap
       label: text(`library.made.${made}`),
       without: toggled(filters, 'made', made),
     })
-  const one = (name: 'period' | 'starred' | 'archived' | 'inferred' | 'import', kind: string, label: string) => {
+  const one = (
+    name: 'period' | 'month' | 'questions' | 'starred' | 'archived' | 'inferred' | 'import',
+    kind: string,
+    label: string,
+  ) => {
     if (filters[name] !== defaults[name]) chips.push({ key: name, kind, label, without: { ...filters, [name]: defaults[name] } })
   }
   one('period', text('library.filter.period'), periodText(filters, text, intl))
+  if (filters.month)
+    one('month', text('library.filter.period'), intl.formatDate(`${filters.month}-15T12:00`, { month: 'long', year: 'numeric' }))
+  one('questions', text('organize.questions'), text(`organize.questions.${filters.questions}`))
   one('starred', text('library.filter.state'), text('library.filter.starred'))
   one('archived', text('library.filter.archived'), text(`library.archived-chip.${filters.archived}`))
   one('inferred', text('library.filter.state'), text('library.filter.inferred'))

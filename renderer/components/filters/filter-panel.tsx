@@ -11,7 +11,7 @@ import { SearchField } from '../forms/search-field.tsx'
 import { Notice } from '../notice.tsx'
 import { distinctNames } from '../projects/names.ts'
 import css from './filters.module.css'
-import { archivedChoices, type Facet, type Filters, periods, toggled } from './filters.ts'
+import { archivedChoices, type Facet, type Filters, periods, questionChoices, toggled } from './filters.ts'
 import { Radios } from './radios.tsx'
 
 export interface FilterProps {
@@ -34,6 +34,14 @@ export function FilterPanel({ filters, change, messages = false }: FilterProps &
   return (
     <>
       <FacetSection facet="source" facets={data} filters={filters} change={change} />
+      <Section name={text('organize.questions')} chosen={Number(filters.questions !== 'any')} open>
+        <Radios
+          name={text('organize.questions')}
+          choices={questionChoices.map((choice) => ({ value: choice, label: text(`organize.questions.${choice}`) }))}
+          chosen={filters.questions}
+          choose={(questions) => change({ ...filters, questions })}
+        />
+      </Section>
       {messages && (
         <Section name={text('library.filter.role')} chosen={filters.role.length} open={filters.role.length > 0}>
           <Checks

@@ -1,4 +1,5 @@
 /** Filters for conversation lists and search results. */
+import type { SavedSearch } from '../../../node-core/contract/api/library/saved-searches.ts'
 import type { Role, Source } from '../../../node-core/contract/content.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import type { MadeKind } from '../../../node-core/contract/library/made.ts'
@@ -7,6 +8,14 @@ import type { MadeKind } from '../../../node-core/contract/library/made.ts'
 export const periods = ['any', 'week', 'month', 'year', 'custom'] as const
 export type Period = (typeof periods)[number]
 export const archivedChoices = ['hidden', 'only', 'both'] as const
+
+export const questionChoices = ['any', 'one', 'few', 'many'] as const
+const questionRanges = {
+  any: {},
+  one: { minQuestions: 1, maxQuestions: 1 },
+  few: { minQuestions: 2, maxQuestions: 5 },
+  many: { minQuestions: 6 },
+} as const
 
 export interface Filters {
   readonly source: readonly Source[]
@@ -18,6 +27,9 @@ export interface Filters {
   /** Inclusive bounds of a custom period, such as `2026-03-31`. Empty means unbounded. */
   readonly first: string
   readonly last: string
+  /** The month of the last message, such as `2026-03`, which a bar of the overview sets. Empty means any. */
+  readonly month: string
+  readonly questions: (typeof questionChoices)[number]
   readonly starred: boolean
   readonly archived: (typeof archivedChoices)[number]
   /** Whether the thread was reconstructed on import. Undefined matches both. */
@@ -40,6 +52,8 @@ const none: Filters = {
   period: 'any',
   first: '',
   last: '',
+  month: '',
+  questions: 'any',
   starred: false,
   archived: 'hidden',
   inferred: undefined,
@@ -54,8 +68,15 @@ export const searchDefaults: Filters = { ...none, archived: 'both' }
 /** Counts filters that differ from `defaults`. Each list value counts separately. */
 export function countFilters(filters: Filters, defaults: Filters): number {
   const lists = [...facets, 'role' as const, 'made' as const].reduce((sum, name) => sum + filters[name].length, 0)
-  const single = ['period', 'starred', 'archived', 'inferred', 'import'] as const
+  const single = ['period', 'month', 'questions', 'starred', 'archived', 'inferred', 'import'] as const
   return lists + single.filter((name) => filters[name] !== defaults[name]).length
+}
+
+/** The filters that differ from `defaults`, as a saved search holds them. Undefined if none does. */
+export function changedFilters(filters: Filters, defaults: Filters): SavedSearch['filters'] {
+  const dated = filters.period === 'custom' ? filters : { ...filters, first: '', last: '' }
+  const names = (Object.keys(defaults) as (keyof Filters)[]).filter((name) => String(dated[name]) !== String(defaults[name]))
+  return names.length > 0 ? Object.fromEntries(names.map((name) => [name, dated[name]])) : undefined
 }
 
 /** Toggles a value in a list filter. */
@@ -79,6 +100,8 @@ export function filterInput(filters: Filters, now: number) {
     ...(filters.made.length > 0 && { made: [...filters.made] }),
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to }),
+    ...monthOf(filters.month, from),
+    ...questionRanges[filters.questions],
     ...(filters.starred && { starred: true }),
     ...(filters.archived !== 'both' && { archived: filters.archived === 'only' }),
     ...(filters.inferred !== undefined && { inferred: filters.inferred }),
@@ -97,6 +120,12 @@ function spanOf({ period, first, last }: Filters, now: number): { from?: number;
   const from = startOfDay(first, 0)
   const to = startOfDay(last, 1)
   return { ...(from !== undefined && { from }), ...(to !== undefined && { to }) }
+}
+
+function monthOf(month: string, from = 0): { from?: number; lastBefore?: number } {
+  const [year, number] = month.split('-').map(Number)
+  if (!year || !number) return {}
+  return { from: Math.max(from, 1, new Date(year, number - 1).getTime()), lastBefore: new Date(year, number).getTime() }
 }
 
 function startOfDay(day: string, later: number): number | undefined {

@@ -5,6 +5,7 @@ import { useIntl } from 'react-intl'
 import type { z } from 'zod'
 import { type ProjectChange, projects } from '../../../node-core/contract/api/library/projects.ts'
 import { useText } from '../../app/language/language.tsx'
+import type { Call } from '../../client.ts'
 import { useSnapshot } from '../../queries/api.ts'
 import { ActionButton } from '../forms/action-button.tsx'
 import { Form } from '../forms/form.tsx'
@@ -21,7 +22,9 @@ interface ChangeFormProps<Name extends ChangeName> {
   /** Fields that have no effects to show, so typing in them asks for no new preview. */
   more?: Partial<z.input<(typeof projects)[Name]['input']>>
   submit: string
-  done(): void
+  /** Runs after the change, as part of its write. */
+  also?: ((call: Call) => Promise<unknown>) | undefined
+  done(effects: ProjectChange): void
   close(): void
   children: ReactNode
 }
@@ -30,6 +33,7 @@ export function ChangeForm<Name extends ChangeName>({
   method: name,
   input,
   more,
+  also,
   submit,
   done,
   close,
@@ -50,7 +54,11 @@ export function ChangeForm<Name extends ChangeName>({
       kind={lift ? 'danger' : 'primary'}
       disabled={!preview.data}
       cancel={close}
-      action={(call) => call(method, { ...given, ...more, lift })}
+      action={async (call) => {
+        const effects = await call(method, { ...given, ...more, lift })
+        await also?.(call)
+        return effects
+      }}
       done={done}
       failed={() => preview.refetch()}
     >

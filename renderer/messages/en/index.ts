@@ -28,6 +28,7 @@ import locked from './locked.json' with { type: 'json' }
 import mail from './mail.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
+import organize from './organize.json' with { type: 'json' }
 import overview from './overview.json' with { type: 'json' }
 import phone from './phone.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
@@ -91,6 +92,7 @@ export default {
   ...mail,
   ...nodes,
   ...notes,
+  ...organize,
   ...overview,
   ...phone,
   ...posts,

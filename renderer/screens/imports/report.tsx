@@ -8,12 +8,16 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
+import buttons from '../../components/button.module.css'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Page } from '../../components/page.tsx'
 import { type ImportRun, isInProgress, useImport, useImportReport } from '../../queries/library/imports.ts'
+import { presetLibrary } from '../library/library-state.ts'
+import { LibraryOverview } from '../library/overview/lazy-overview.tsx'
 import { RunningImport } from './active-imports.tsx'
 import { ExtensionOffer } from './extension-offer.tsx'
 import { Failure } from './failure.tsx'
@@ -26,6 +30,9 @@ import { ReportActions } from './report-actions.tsx'
 import { Summary } from './summary.tsx'
 import { Unanswered } from './unanswered.tsx'
 import { Unreadable } from './unreadable.tsx'
+
+/** The warnings which say that some of a conversation's content did not arrive. */
+const losses = /-(?:lost|incomplete)$/
 
 export default function ImportReport({ run }: { run: string }) {
   const id = importId.safeParse(run)
@@ -67,6 +74,11 @@ function ReportBody({ run }: { run: ImportRun }) {
   const when = intl.formatDate(started, { dateStyle: 'long', timeStyle: 'short' })
   const choices = state === 'failed' ? run.error?.choices : undefined
   const kept = state === 'done' || state === 'cancelled' || state === 'interrupted'
+  const { imported = 0, updated = 0, unchanged = 0, unreadableTotal = 0 } = report?.conversations ?? {}
+  const hasChats = state === 'done' && imported + updated + unchanged > 0
+  const isLost = unreadableTotal > 0 || Boolean(report?.warnings.some(({ code = '' }) => losses.test(code)))
+  // They wait for the report, which decides where they stand.
+  const actions = ended && !choices && (state !== 'done' || report || error) && <ReportActions run={run} report={report} />
   return (
     <>
       <header className={css.head}>
@@ -82,15 +94,29 @@ function ReportBody({ run }: { run: ImportRun }) {
       {error && !isVivimError(error, 'not-found') && <ErrorNotice error={error} again={() => void refetch()} />}
       {report && state !== 'failed' && <Summary report={report} state={state} />}
       {kept && !!report?.conversations.deleted && <LeftOut run={run} count={report.conversations.deleted} />}
-      {state === 'done' && <ExtensionOffer />}
-      {ended && !choices && <ReportActions run={run} report={report} />}
+      {hasChats && (
+        <>
+          <div>
+            <Link href="/" className={`${buttons['button']} ${buttons['primary']}`} onClick={() => presetLibrary({})}>
+              {text('organize.browse')}
+            </Link>
+          </div>
+          {!isLost && <LibraryOverview />}
+        </>
+      )}
+      {!hasChats && actions}
       {report && state !== 'failed' && (
         <>
           <Unreadable report={report} />
-          <ImportStats report={report} />
-          {kept && <ImportedConversations import={id} />}
+          <Disclosure title={text('organize.report.details')} isSet={isLost || !hasChats}>
+            <ImportStats report={report} />
+          </Disclosure>
         </>
       )}
+      {hasChats && isLost && <LibraryOverview />}
+      {state === 'done' && <ExtensionOffer />}
+      {hasChats && actions}
+      {report && kept && <ImportedConversations import={id} />}
     </>
   )
 }

@@ -46,8 +46,8 @@ function sentences({ conversations, messages, attachments, complete }: ImportRep
     imported > restored && text('imports.summary.new', { conversations: imported - restored }),
     restored > 0 && text('library.deleted.restored', { count: restored }),
     updated > 0 && text('imports.summary.updated', { conversations: updated }),
-    imported + updated === 0 && unchanged > 0 && text('imports.summary.nothing-new', { conversations: unchanged }),
-    imported + updated > 0 && unchanged > 0 && text('imports.summary.unchanged', { conversations: unchanged }),
+    imported + updated + deleted === 0 && unchanged > 0 && text('imports.summary.nothing-new', { conversations: unchanged }),
+    imported + updated + deleted > 0 && unchanged > 0 && text('imports.summary.unchanged', { conversations: unchanged }),
     messages.added > 0 && text('imports.summary.added', { messages: messages.added }),
     imported + updated + unchanged + deleted === 0 && text(nothing),
     // A stopped import cannot claim that everything was readable.

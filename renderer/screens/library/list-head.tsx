@@ -1,4 +1,4 @@
-import { ArrowLeft, ListFilter, Plus } from 'lucide-react'
+import { ArrowLeft, ListChecks, ListFilter, Plus } from 'lucide-react'
 import { type RefObject, useCallback } from 'react'
 import { Link, useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
@@ -8,7 +8,7 @@ import buttons from '../../components/button.module.css'
 import { Button, IconButton } from '../../components/button.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
-import { libraryDefaults } from '../../components/filters/filters.ts'
+import { countFilters, libraryDefaults } from '../../components/filters/filters.ts'
 import { Radios } from '../../components/filters/radios.tsx'
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { ListHeading } from '../../components/row.tsx'
@@ -26,6 +26,7 @@ interface LibraryHeadProps {
   readonly isPage: boolean
   readonly isSelecting: boolean
   readonly toggleSelecting: () => void
+  readonly selectAll: () => void
   readonly field: RefObject<HTMLInputElement | null>
   /** Whether the user has asked for the filters. */
   readonly isFinding: boolean
@@ -33,7 +34,7 @@ interface LibraryHeadProps {
 }
 
 /** The title, actions and filters of the library's own list. */
-export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, isFinding, setFinding }: LibraryHeadProps) {
+export function LibraryHead({ isPage, isSelecting, toggleSelecting, selectAll, field, isFinding, setFinding }: LibraryHeadProps) {
   const text = useText()
   const [{ filters, order, words }, change] = useLibraryState()
   const { entries, handle } = useList()
@@ -111,6 +112,14 @@ export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, isFin
         </div>
       )}
       <FilterChips filters={filters} defaults={libraryDefaults} change={(next) => change({ filters: next })} />
+      {!isSelecting && !!entries?.length && (words !== '' || countFilters(filters, libraryDefaults) > 0) && (
+        <div>
+          <Button kind="quiet" onClick={selectAll}>
+            <ListChecks size={16} aria-hidden />
+            {text('library.bulk.all')}
+          </Button>
+        </div>
+      )}
     </>
   )
 }

@@ -1,4 +1,4 @@
-import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react'
+import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -11,6 +11,7 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ListHeading } from '../../components/row.tsx'
 import { type StatusMessage, useActions } from './actions.tsx'
+import type { Chosen } from './bulk-bar.tsx'
 import { ConversationList } from './conversation-list.tsx'
 import { EmptyList } from './empty-states.tsx'
 import css from './library.module.css'
@@ -46,7 +47,7 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
   const text = useText()
   const [{ sidebarFolded }, prefer] = usePreference()
   const [{ filters, words, active }, change] = useLibraryState()
-  const { origin, entries, isFound, minor, hasMore, isLoading, error, again, loadMore, handle } = useList()
+  const { origin, name, all, entries, isFound, minor, hasMore, isLoading, error, again, loadMore, handle } = useList()
   const field = useRef<HTMLInputElement>(null)
   const [status, tell] = useState<StatusMessage>()
   useEffect(() => {
@@ -100,17 +101,25 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
   if (origin && selection) setSelection(undefined)
   const showTag = useCallback((tag: string) => change({ filters: { ...filters, tag: [tag] } }), [change, filters])
 
-  // Pages are loaded to the end for “Select all”, and until the list can scroll when folding has shortened it.
-  const [isSelectingAll, setSelectingAll] = useState(false)
+  // “Select all” also takes rows that are not loaded. Those stay selected only as long as the list is the same.
+  const [counted, setCounted] = useState<{ name: string; items: readonly Chosen[] }>()
+  const [startsWithAll, setStartsWithAll] = useState(false)
+  const selected = useMemo((): Chosen[] => {
+    const known = new Map((selection && counted?.name === name ? counted.items : []).map((one) => [one.id, one]))
+    for (const { id, title, summary } of selection ? (entries ?? []) : [])
+      known.set(id, { ...known.get(id), ...summary, id, title })
+    return [...known.values()].filter(({ id }) => selection?.has(id))
+  }, [counted, name, entries, selection])
+  function setSelecting(on: boolean, withAll = false): void {
+    setSelection(on ? new Set() : undefined)
+    setCounted(undefined)
+    setStartsWithAll(withAll)
+  }
+
+  // When folding has shortened the list, pages are loaded until it can scroll.
   useEffect(() => {
-    if (error || !selection) setSelectingAll(false)
-    if (!entries || error || isLoading) return
-    if (hasMore && (isSelectingAll || (minor.count > 0 && entries.length < screenful))) void loadMore()
-    else if (isSelectingAll && selection) {
-      setSelection(new Set(entries.map(({ id }) => id)))
-      setSelectingAll(false)
-    }
-  }, [entries, error, minor.count, hasMore, isLoading, isSelectingAll, loadMore, selection, setSelection])
+    if (entries && !error && !isLoading && hasMore && minor.count > 0 && entries.length < screenful) void loadMore()
+  }, [entries, error, minor.count, hasMore, isLoading, loadMore])
   return (
     <section
       className={css.pane}
@@ -125,7 +134,8 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
           <LibraryHead
             isPage={isPage}
             isSelecting={selection !== undefined}
-            toggleSelecting={() => setSelection(selection ? undefined : new Set())}
+            toggleSelecting={() => setSelecting(!selection)}
+            selectAll={() => setSelecting(true, true)}
             field={field}
             isFinding={isFinding}
             setFinding={(on) => (on ? toField() : setFinding(false))}
@@ -175,14 +185,16 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
         )}
         {selection && entries && (
           <bulkBar.Part
-            selected={entries.filter(({ id }) => selection.has(id))}
+            selected={selected}
+            change={(items) => {
+              setCounted({ name, items })
+              setSelection((before) => before && new Set(items.map(({ id }) => id)))
+            }}
+            all={all}
+            startsWithAll={startsWithAll}
             open={open}
-            deselect={(id) => select(id, false)}
-            isSelectingAll={isSelectingAll}
-            selectAll={() => setSelectingAll(true)}
             done={() => {
-              setSelection(undefined)
-              tell({ words: text('library.bulk.done') })
+              setSelecting(false)
               gone()
             }}
           />

@@ -28,6 +28,8 @@ interface List {
   readonly origin: Origin
   /** Tells one list from another. */
   readonly name: string
+  /** What “Select all” asks for. */
+  readonly all: ReturnType<typeof filterInput> & { q?: string; kind?: ['title']; folded?: false }
   /** Undefined until the first answer. */
   readonly entries: readonly Entry[] | undefined
   /** Whether the entries are hits, and so not in the order of their dates. */
@@ -114,6 +116,7 @@ export function ListProvider({ open, children }: { open: ConversationId | undefi
         ...state,
         origin,
         name: JSON.stringify(isFound ? asked : [input, order]),
+        all: { ...input, ...(isFound ? { q: title, kind: ['title'] } : !showsMinor && { folded: false }) },
         entries,
         isFound,
         minor: { count: minor.length, isShown: showsMinor, toggle: () => setShowsMinor(!showsMinor) },

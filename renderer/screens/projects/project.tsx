@@ -1,8 +1,10 @@
 /** A project's page: its conversations, what its sessions changed and used, and its circle's posts. */
 import { Redirect, useSearchParams } from 'wouter'
+import { conversations as library } from '../../../node-core/contract/api/library/conversations.ts'
 import { type Project, projects } from '../../../node-core/contract/api/library/projects.ts'
 import { team } from '../../../node-core/contract/api/social/team.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { sessionSources } from '../../../node-core/contract/library/sources.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { BackLink } from '../../components/back-link.tsx'
@@ -55,7 +57,10 @@ function ProjectPage({ project }: { project: Project }) {
   const text = useText()
   const { id, name, repositories, folders, conversations, rule, circle } = project
   const [search, setSearch] = useSearchParams()
-  const tab = tabs.find((one) => one === search.get('tab')) ?? 'conversations'
+  const sessions = useRead(library['conversations.list'], { project: [id], source: [...sessionSources], limit: 1 }).data?.items
+  const hasSessions = sessions ? sessions.length > 0 : repositories.length + folders.length > 0
+  const shown = tabs.filter((one) => hasSessions || (one !== 'changes' && one !== 'tokens'))
+  const tab = shown.find((one) => one === search.get('tab')) ?? 'conversations'
   const unread = useRead(team['feed.unread-of-project'], { project: id }, { enabled: Boolean(circle), fresh: true }).data?.posts
   const places = new Set(
     repositories.length > 0 ? repositories.map(({ remote, folder }) => remote ?? folder) : folders.slice(0, 1),
@@ -76,7 +81,7 @@ function ProjectPage({ project }: { project: Project }) {
       <Tabs
         chosen={tab}
         choose={(next) => setSearch({ tab: next }, { replace: true })}
-        tabs={tabs.map((one) =>
+        tabs={shown.map((one) =>
           one === 'team' && circle && unread ? [one, text('team.tab.team'), unread] : [one, text(`team.tab.${one}`)],
         )}
       />

@@ -1,16 +1,22 @@
 /** Passes a query to the search screen without putting it in the URL. */
-let words: string | undefined
+
+interface Pending {
+  words: string
+  /** The name of the subject that the words stand for. */
+  name: string | undefined
+}
+let pending: Pending | undefined
 const listeners = new Set<() => void>()
 
-export function setPendingQuery(next: string): void {
-  words = next
+export function setPendingQuery(words: string, name?: string): void {
+  pending = { words, name }
   for (const listener of listeners) listener()
 }
 
 /** Returns and clears the pending query. */
-export function takePendingQuery(): string | undefined {
-  const taken = words
-  words = undefined
+export function takePendingQuery(): Pending | undefined {
+  const taken = pending
+  pending = undefined
   return taken
 }
 

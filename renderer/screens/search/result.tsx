@@ -45,8 +45,9 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
     }),
     [line, now, isPartial, expanded, text, intl],
   )
-  // A match in a message selects that message, and a match in the title selects the whole conversation.
-  const item = found.conversation && (hit ? hit.message : found.conversation.id)
+  // A match in a message selects that message, and a match in the title selects the whole conversation, as “Select all” does.
+  const isWhole = selection?.parts.some(([id]) => id === found.conversation?.id)
+  const item = found.conversation && (hit && !isWhole ? hit.message : found.conversation.id)
   return (
     <article data-first={first || undefined} data-selecting={selection !== undefined || undefined}>
       {selection && item && (

@@ -1,7 +1,10 @@
 import { History } from 'lucide-react'
 import { useText } from '../../app/language/language.tsx'
+import { narrowWindow } from '../../app/shell/sidebar-context.ts'
+import { useMedia } from '../../components/hooks/use-media.ts'
 import { Row } from '../../components/row.tsx'
 import { recentSearches } from './recent.ts'
+import SavedLinks from './saved/saved-links.tsx'
 import css from './search.module.css'
 
 const examples = ['words', 'phrase', 'begun', 'without', 'either', 'tag'] as const
@@ -9,9 +12,12 @@ const examples = ['words', 'phrase', 'begun', 'without', 'either', 'tag'] as con
 /** Recent searches and syntax help, shown while the query is empty. */
 export function SearchStart({ choose }: { choose: (words: string) => void }) {
   const text = useText()
+  // A wider window has them in its sidebar.
+  const isNarrow = useMedia(narrowWindow)
   const recent = recentSearches()
   return (
     <div className={css.column}>
+      {isNarrow && <SavedLinks />}
       {recent.length > 0 && (
         <section className={css.recent}>
           <h2>{text('search.recent')}</h2>

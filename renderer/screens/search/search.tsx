@@ -4,11 +4,12 @@ import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { pageEntry, useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
-import { IconButton } from '../../components/button.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
+import { Button } from '../../components/button.tsx'
 import { DamageNotice } from '../../components/damage-notice.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
-import { countFilters, type Filters, filterInput, searchDefaults } from '../../components/filters/filters.ts'
+import { countFilters, filterInput, searchDefaults } from '../../components/filters/filters.ts'
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
@@ -16,7 +17,6 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { ModelInstallation } from '../../components/social/model-installation.tsx'
 import type { Part } from '../../components/social/parts/parts.ts'
-import { SelectionBar } from '../../components/social/parts/selection-bar.tsx'
 import { useByMeaning } from '../../queries/library/meaning.ts'
 import { byConversation, hitsPerPage, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { openFrom } from '../library/list-origin.ts'
@@ -24,12 +24,15 @@ import { CopyLimits } from './copy-limits.tsx'
 import { Corrections } from './corrections.tsx'
 import { MeaningStatus } from './meaning-status.tsx'
 import { NoHits } from './no-hits.tsx'
-import { onPendingQuery, takePendingQuery } from './pending-query.ts'
 import { rememberSearch } from './recent.ts'
 import { Results, type ResultsHandle } from './results.tsx'
+import { SaveButton } from './saved/save-button.tsx'
 import css from './search.module.css'
 import { SearchStart } from './search-start.tsx'
 import { SocialResults } from './social-results.tsx'
+import { useSearchWords } from './use-search-words.ts'
+
+const SearchSelection = lazyComponent(() => import('./search-selection.tsx')).Part
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -45,8 +48,7 @@ export default function Search() {
   const text = useText()
   const intl = useIntl()
   const now = useNow(hour)
-  const [words, setWords] = useEntryState('words', '')
-  const [filters, setFilters] = useEntryState<Filters>('filters', searchDefaults)
+  const { words, setWords, filters, setFilters, name } = useSearchWords()
   const [order, setOrder] = useEntryState<'rank' | 'newest'>('order', 'rank')
   const [scope, setScope] = useEntryState<(typeof scopes)[number]>('scope', 'all')
   const [expandedFor, setExpandedFor] = useEntryState('expanded', '')
@@ -58,18 +60,10 @@ export default function Search() {
   const results = useRef<ResultsHandle>(null)
 
   const warmUp = useWarmUpSearch()
-  useEffect(() => {
-    const take = () => {
-      const handed = takePendingQuery()
-      if (handed !== undefined) setWords(handed)
-    }
-    take()
-    return onPendingQuery(take)
-  }, [setWords])
   // Focus the input, unless returning to an earlier search.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
   useEffect(() => {
-    if (words === '') field.current?.focus({ preventScroll: true })
+    if (words === '' && !location.search) field.current?.focus({ preventScroll: true })
     return () => rememberSearch(latest.current)
   }, [])
   const latest = useRef(words)
@@ -83,8 +77,14 @@ export default function Search() {
   const inLibrary = scope === 'all' || scope === 'library'
   // Filters and tags describe conversations, so they limit a search of everything to the library.
   const inSocial =
-    !/(^|\s)-?tag:\S/i.test(asked) && (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0))
-  const ofLibrary = { q: inLibrary ? asked : '', order, ...byConversation, ...input }
+    !/(^|\s)-?tag:\S/i.test(asked) && (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0 && !name))
+  const ofLibrary = {
+    q: inLibrary ? asked : '',
+    order,
+    ...byConversation,
+    ...(name && { nearest: false, prefix: false }),
+    ...input,
+  }
   const hits = useHits(ofLibrary, hitsPerPage)
   // A keystroke runs one search. Beside the library's, that of posts and people waits for a pause.
   const rested = useRested(asked)
@@ -94,7 +94,12 @@ export default function Search() {
   const posts = useMemo(() => others.data?.pages.flatMap(({ items }) => items.filter((hit) => hit.social)) ?? [], [others.data])
   const byWords = useMemo(() => hits.data?.pages.flatMap(({ items }) => items) ?? [], [hits.data])
   const everywhere = inLibrary ? { ...ofLibrary, ...(inSocial && { in: 'all' as const }) } : { q: asked, order, in: scope }
-  const meaning = useByMeaning(everywhere, rested === asked, inLibrary ? byWords : posts, hitsPerPage)
+  const meaning = useByMeaning(
+    name && inLibrary ? { q: '' } : everywhere,
+    rested === asked,
+    inLibrary ? byWords : posts,
+    hitsPerPage,
+  )
   const listed = useMemo(() => [...meaning.first, ...meaning.rest], [meaning.first, meaning.rest])
   const [found, social] = inLibrary ? [listed, posts] : [byWords, listed]
   const lacksWords = hits.data && !hits.isPlaceholderData && posts.length === 0 && byWords.every(({ nearest }) => nearest)
@@ -199,14 +204,12 @@ export default function Search() {
             </div>
           )}
           {(parts || (asking && inLibrary && found.length > 0)) && (
-            <IconButton
-              label={text('library.bulk.select')}
-              aria-pressed={parts !== undefined}
-              onClick={() => setParts(parts ? undefined : [])}
-            >
+            <Button kind="quiet" aria-pressed={parts !== undefined} onClick={() => setParts(parts ? undefined : [])}>
               <ListChecks size={16} aria-hidden />
-            </IconButton>
+              {text('library.bulk.select')}
+            </Button>
           )}
+          {asking && inLibrary && <SaveButton q={asked} filters={filters} name={name} />}
           {inLibrary && (
             <FilterButton
               label={text('library.filter')}
@@ -294,7 +297,13 @@ export default function Search() {
       )}
       {selection && (
         <div className={`${css.column} ${css.selection}`}>
-          <SelectionBar selection={selection} />
+          <SearchSelection
+            selection={selection}
+            q={inLibrary && asking ? asked : ''}
+            filters={input}
+            hits={found}
+            done={() => setParts(undefined)}
+          />
         </div>
       )}
       <span className="visually-hidden" role="status">

@@ -6,10 +6,10 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { nonEmptyLists } from '../../cli/filters.ts'
 import { oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { chooseConversations, inBatches, isSelection, selectionOptions } from '../../cli/selection.ts'
 import { hostedLines } from '../../cli/sharing/link.ts'
 import { revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
-import { parseConversation } from '../../cli/values/ids.ts'
 
 type Listed = Remains['shares'][number]
 const idsOf = (items: readonly { id: string }[]): string[] => items.map(({ id }) => id)
@@ -25,27 +25,30 @@ const remainingLines = ({ conversations, messages }: Remains): string[] => [
 
 export const deleteCommand = command({
   name: 'delete',
-  summary: 'permanently deletes a conversation',
-  words: 'ID',
-  least: 1,
+  summary: 'permanently deletes a conversation, or all that a search finds',
+  words: '[ID]',
+  most: 1,
   options: {
-    yes: { type: 'boolean', summary: 'skips the confirmation prompt' },
+    ...selectionOptions,
     revoke: { type: 'boolean', summary: 'also revokes the conversation’s shares, and erases their drafts' },
   },
   examples: [
     ['delete ID', 'asks for confirmation'],
     ['delete ID --yes', 'for scripts'],
+    ['delete --questions 1', 'counts the chats with one question, and asks'],
   ],
   more: 'Exit code 3: it is deleted, but a link host has not confirmed a revocation.',
-  async run({ values, words: [id = ''], context }) {
+  async run({ values, words, context }) {
     const { terminal, signal, connect, dataDirectory } = context
-    const conversation = parseConversation(id)
-    if (!values.yes && !terminal.interactive)
+    const choose = chooseConversations(context, values, words, 'Permanently delete')
+    if (!values.yes && !terminal.interactive && !isSelection(values))
       throw new VivimError('bad-request', 'Deletion is permanent; use --yes to confirm without a terminal.')
     await using node = await connect()
-    const { title, messages } = await node.call('conversations.get', { conversation }, signal)
-    const { items: live } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
-    const remains = await node.call('conversations.remains', { conversations: [conversation] }, signal)
+    const conversations = await choose(node)
+    const [conversation] = isSelection(values) ? [] : conversations
+    const one = conversation && (await node.call('conversations.get', { conversation }, signal))
+    const { items: live } = await node.call('shares.of-conversations', { conversations }, signal)
+    const remains = await node.call('conversations.remains', { conversations }, signal)
     const { shares, drafts } = remains
     const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer.trim())
     const say = (lines: readonly string[]): void => lines.forEach((line) => void terminal.say(line))
@@ -53,11 +56,9 @@ export const deleteCommand = command({
     const listed = [...shares.map((one) => lineOf(one, stateOf(one.id))), ...drafts.map((one) => lineOf(one, 'draft'))]
     let { revoke } = values
     if (!values.yes) {
-      const answer = await terminal.ask(
-        `Delete “${oneLine(title ?? 'Untitled')}” (${pluralize(messages, 'message')}) permanently? [y/N] `,
-        signal,
-      )
-      if (!isYes(answer)) throw new VivimError('cancelled', 'Nothing was deleted.')
+      const question =
+        one && `Delete “${oneLine(one.title ?? 'Untitled')}” (${pluralize(one.messages, 'message')}) permanently? [y/N] `
+      if (question && !isYes(await terminal.ask(question, signal))) throw new VivimError('cancelled', 'Nothing was deleted.')
       if (listed.length > 0 && !revoke) {
         say(['These shares of it keep its text unless you revoke them:', ...listed])
         revoke = isYes(await terminal.ask('Revoke them? [y/N] ', signal))
@@ -65,10 +66,13 @@ export const deleteCommand = command({
     }
     const awaited = revoke ? await revokeShares(context, node, idsOf([...shares, ...drafts])) : []
     const code = awaited.length > 0 ? 3 : 0
-    await node.call('conversations.delete', { conversation }, signal)
+    const changed = await inBatches(context, conversations, (some) =>
+      node.call('conversations.delete-many', { conversations: some }, signal),
+    )
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
     if (terminal.json) {
       terminal.printJson({
+        ...(!one && { changed }),
         ...nonEmptyLists({
           liveShares: revoke ? [] : idsOf(live),
           drafts: revoke ? [] : idsOf(drafts),

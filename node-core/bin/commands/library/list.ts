@@ -2,7 +2,7 @@
 import { conversations } from '../../../contract/api/library/conversations.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
-import { filterOptions, filtersOf } from '../../cli/filters.ts'
+import { filterOptions, filtersOf, questionsOf, questionsOption } from '../../cli/filters.ts'
 import { day, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { validators } from '../../cli/values/validators.ts'
@@ -12,6 +12,7 @@ export const listCommand = command({
   summary: 'lists conversations, newest first',
   options: {
     ...filterOptions,
+    ...questionsOption,
     'starred': { type: 'boolean', summary: 'only starred ones' },
     'archived': { type: 'boolean', summary: 'only archived ones' },
     'created': { type: 'boolean', summary: 'sorts by creation time instead of last update' },
@@ -36,6 +37,7 @@ export const listCommand = command({
       ...rest
     } = parseInput(conversations['conversations.list'].input, {
       ...filtersOf(values),
+      ...questionsOf(values),
       ...(values.starred ? { starred: true } : {}),
       ...(values.archived ? { archived: true } : {}),
       ...(values.cursor === undefined ? {} : { cursor: values.cursor }),

@@ -4,6 +4,7 @@ import { command } from '../../cli/arguments.ts'
 import { escapeControls, formatDateTime } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { pipedText } from '../../cli/piped.ts'
+import { isSelection, selectionOptions, tagSelection } from '../../cli/selection.ts'
 import { parseNote, parseTarget } from '../../cli/values/ids.ts'
 import { parseArgument, validators } from '../../cli/values/validators.ts'
 
@@ -11,15 +12,26 @@ import { parseArgument, validators } from '../../cli/values/validators.ts'
 const longestNote = 100_000
 const badNote = '“vivim note” takes a text of 1 to 100,000 characters.'
 
+function targetAndTags([id = '', ...tags]: readonly string[]) {
+  if (tags.length === 0) throw new VivimError('bad-request', 'Give an ID and a tag, or --search WORDS and a tag.')
+  return { target: parseTarget(id), tags }
+}
+
 const tag = command({
   name: 'tag',
   summary: 'tags a conversation, message or unit',
   words: 'ID TAG…',
-  least: 2,
+  least: 1,
   most: 20,
-  examples: [['tag ID recipes bread', 'two tags; “vivim list --tag bread” finds it']],
-  async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
-    const target = parseTarget(id)
+  options: selectionOptions,
+  examples: [
+    ['tag ID recipes bread', 'two tags; “vivim list --tag bread” finds it'],
+    ['tag --search "garden OR lawn" garden', 'every conversation that has one of the words'],
+  ],
+  async run({ values, words, context }) {
+    if (isSelection(values)) return await tagSelection(context, values, words, true)
+    const { terminal, signal, connect } = context
+    const { target, tags } = targetAndTags(words)
     for (const one of tags) parseArgument('“vivim tag”', validators.tag, one)
     await using node = await connect()
     const added = []
@@ -33,11 +45,14 @@ const untag = command({
   name: 'untag',
   summary: 'removes tags',
   words: 'ID TAG…',
-  least: 2,
+  least: 1,
   most: 20,
+  options: selectionOptions,
   examples: [['untag ID bread', 'succeeds even if the tag is absent']],
-  async run({ words: [id = '', ...tags], context: { terminal, signal, connect } }) {
-    const target = parseTarget(id)
+  async run({ values, words, context }) {
+    if (isSelection(values)) return await tagSelection(context, values, words, false)
+    const { terminal, signal, connect } = context
+    const { target, tags } = targetAndTags(words)
     for (const one of tags) parseArgument('“vivim untag”', validators.tag, one)
     await using node = await connect()
     for (const one of tags) await node.call('tags.remove', { target, tag: one }, signal)

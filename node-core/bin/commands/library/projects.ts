@@ -6,9 +6,9 @@ import { sourceFacts } from '../../../contract/library/sources.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
+import { chooseConversations, selectionOptions } from '../../cli/selection.ts'
 import { agrees } from '../../cli/sharing/confirm.ts'
 import { findCircle } from '../../cli/social.ts'
-import { parseConversation } from '../../cli/values/ids.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
@@ -141,19 +141,21 @@ const merge = command({
 const move = command({
   name: 'project move',
   summary: 'moves conversations into a project',
-  words: 'ID…',
-  least: 1,
+  words: '[ID…]',
   most: MAX_CONVERSATIONS,
   options: {
+    ...selectionOptions,
     to: { type: 'string', value: 'PROJECT', takes: validators.name, summary: 'the project’s name or id' },
     back: { type: 'boolean', summary: 'returns them to the projects that they were imported into' },
   },
   examples: [['project move ID --to Thesis', 'importing it again keeps it there']],
-  async run({ values: { to, back }, words, context }) {
+  async run({ values, words, context }) {
+    const { to, back } = values
     if ((to === undefined) === !back) throw new VivimError('bad-request', 'Give either --to PROJECT or --back.')
-    const conversations = words.map(parseConversation)
+    const choose = chooseConversations(context, values, words, 'Move')
     await using node = await context.connect()
     const project = to === undefined ? null : await findProject(node, to, context.signal)
+    const conversations = await choose(node)
     return await apply(
       context,
       (how) => node.call('projects.move', { conversations, project, ...how }, context.signal),
@@ -191,14 +193,15 @@ const setRule = command({
 const setPrivate = command({
   name: 'project private',
   summary: 'makes single conversations private',
-  words: 'ID…',
-  least: 1,
+  words: '[ID…]',
   most: MAX_CONVERSATIONS,
-  options: { lift: { type: 'boolean', summary: 'lifts Private instead, after a question in a terminal' } },
+  options: { ...selectionOptions, lift: { type: 'boolean', summary: 'lifts Private instead, after a question in a terminal' } },
   examples: [['project private ID', 'hides it from assistants and tokens, and refuses new shares']],
-  async run({ values: { lift }, words, context }) {
-    const input = { conversations: words.map(parseConversation), private: !lift }
+  async run({ values, words, context }) {
+    const { lift } = values
+    const choose = chooseConversations(context, values, words, lift ? 'Lift Private from' : 'Make private')
     await using node = await context.connect()
+    const input = { conversations: await choose(node), private: !lift }
     const done = lift ? 'Done. Those of a private project or folder, and copies of private ones, stay private.' : 'Done.'
     return await apply(context, (how) => node.call('projects.set-private', { ...input, ...how }, context.signal), done)
   },

@@ -6,7 +6,7 @@ import { parseInput } from '../../../dispatch/dispatch.ts'
 import { MAX_PASTED } from '../../../text/long-query.ts'
 import { command } from '../../cli/arguments.ts'
 import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
-import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
+import { filterOptions, filtersOf, nonEmptyLists, questionsOf, questionsOption } from '../../cli/filters.ts'
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { findCircle } from '../../cli/social.ts'
@@ -36,6 +36,7 @@ export const searchCommand = command({
     'in': { type: 'string', value: 'WHERE', takes: scope, summary: 'library (default), posts, messages, people or all' },
     'circle': { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'only posts and replies in this circle' },
     ...filterOptions,
+    ...questionsOption,
     'role': {
       type: 'string',
       multiple: true,
@@ -77,6 +78,7 @@ export const searchCommand = command({
     } = parseInput(search['search.find'].input, {
       q: words.join(' '),
       ...filtersOf(values),
+      ...questionsOf(values),
       ...(values.in === undefined ? {} : { in: values.in }),
       ...nonEmptyLists({ role: values.role }),
       ...(values.conversation === undefined ? {} : { conversation: values.conversation }),

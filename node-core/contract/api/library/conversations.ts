@@ -29,11 +29,18 @@ import {
 } from '../fields.ts'
 
 export const madeKind = z.enum(madeKinds)
-export const madeFilter = z
-  .array(madeKind)
-  .max(madeKinds.length)
-  .optional()
-  .describe('Only conversations that made one of these.')
+const madeFilter = z.array(madeKind).max(madeKinds.length).optional().describe('Only conversations that made one of these.')
+
+/** The filters that listing, finding and selecting share, beyond `conversationFilters`. */
+export const libraryFilters = {
+  archived: z.boolean().optional(),
+  starred: z.boolean().optional(),
+  inferred: z.boolean().optional(),
+  made: madeFilter,
+  minQuestions: count.optional().describe('Only conversations with at least this many of your prompts on the active path.'),
+  maxQuestions: count.optional().describe('Only conversations with at most this many.'),
+  lastBefore: time.optional().describe('Only conversations whose last message is earlier. `to` asks about their start.'),
+}
 
 export const conversationSummary = z
   .object({
@@ -258,10 +265,7 @@ export const conversations = defineMethods({
     reads: 'library',
     input: z.strictObject({
       ...conversationFilters,
-      archived: z.boolean().optional(),
-      starred: z.boolean().optional(),
-      inferred: z.boolean().optional(),
-      made: madeFilter,
+      ...libraryFilters,
       import: importId.optional(),
       unchanged: z.boolean().optional().describe('With `import`: also lists the conversations that it held but did not change.'),
       order: z.enum(['updated', 'created']).default('updated').describe('`updated` sorts by the last message.'),

@@ -30,6 +30,8 @@ const project = z
   .meta({ id: 'Project' })
 export type Project = z.output<typeof project>
 
+export const widenedTokens = z.array(z.object({ id: z.string(), name: z.string(), conversations: count }))
+
 const effects = z
   .object({
     project: project.nullable().describe('The project that was changed or that received the conversations.'),
@@ -40,9 +42,11 @@ const effects = z
     shares: z
       .array(z.object({ id: z.string(), title: z.string().nullable() }))
       .describe('Existing shares of the conversations that become private. They stay until you revoke them.'),
-    widened: z
-      .array(z.object({ id: z.string(), name: z.string(), conversations: count }))
-      .describe('Tokens that are limited to a project and gain conversations. Needs the `admin` scope.'),
+    widened: widenedTokens.describe('Tokens that are limited to a project and gain conversations. Needs the `admin` scope.'),
+    movedFrom: z
+      .array(z.object({ project: projectId.nullable(), conversations: z.array(conversationId) }))
+      .optional()
+      .describe('After the owner’s `projects.move`: the inputs of the moves that reverse it.'),
   })
   .meta({ id: 'ProjectChange' })
 export type ProjectChange = z.output<typeof effects>
@@ -64,7 +68,8 @@ const question = z
   .meta({ id: 'ProjectQuestion' })
 export type Question = z.output<typeof question>
 
-const conversations = z.array(conversationId).min(1).max(10_000)
+export const MAX_CONVERSATIONS = 10_000
+export const conversationIds = z.array(conversationId).min(1).max(MAX_CONVERSATIONS)
 const confirmation = {
   preview: z.boolean().optional().describe('Returns the effects, and changes nothing.'),
   lift: z.boolean().optional().describe('Confirms that the change may lift Private. Tokens cannot.'),
@@ -165,7 +170,7 @@ export const projects = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'library',
-    input: z.strictObject({ conversations, project: projectId.nullable(), ...confirmation }),
+    input: z.strictObject({ conversations: conversationIds, project: projectId.nullable(), ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],
   },
@@ -177,7 +182,7 @@ export const projects = defineMethods({
     capability: 'write',
     protective: true,
     reads: 'library',
-    input: z.strictObject({ conversations, private: z.boolean(), ...confirmation }),
+    input: z.strictObject({ conversations: conversationIds, private: z.boolean(), ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],
   },

@@ -22,7 +22,7 @@ import {
   unitId,
 } from '../fields.ts'
 import { failure } from '../models.ts'
-import { madeFilter } from './conversations.ts'
+import { libraryFilters } from './conversations.ts'
 
 const kinds = ['message', 'title', 'note'] as const
 export const searchScopes = ['library', 'posts', 'messages', 'people', 'social', 'all'] as const
@@ -163,10 +163,7 @@ export const search = defineMethods({
       ...conversationFilters,
       kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
       role: z.array(role).max(4).optional().describe('Message roles to match.'),
-      archived: z.boolean().optional(),
-      starred: z.boolean().optional(),
-      inferred: z.boolean().optional(),
-      made: madeFilter,
+      ...libraryFilters,
       import: importId.optional().describe('Only in conversations that this import brought or changed.'),
       conversation: conversationId.optional(),
       chat: z.string().regex(entityPattern).optional().describe('Only the messages of this chat.'),

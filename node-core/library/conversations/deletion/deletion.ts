@@ -7,6 +7,7 @@ import { REQUIRE_ALL_CHUNKS } from '../projection/apply-edits.ts'
 import { digestsOf } from '../projection/clear.ts'
 import type { Library } from '../reading/read.ts'
 import type { ScopedAccount } from '../reading/scoped.ts'
+import type { VisibleConversation } from '../reading/visible.ts'
 
 export interface DeletionDeps {
   library: Library
@@ -18,24 +19,29 @@ const DIGESTS_PER_PART = 5000
 /** Maximum attempts when the conversation changes during deletion. */
 const MAX_ATTEMPTS = 20
 
-/** Deletes a conversation with its edits, tags and notes. Errors: `not-found`, `conflict`, storage errors. */
-export async function deleteConversation(
+/**
+ * Deletes what `find` gives, with its edits, tags and notes, in one transaction. Each conversation gets an event of its own,
+ * because a restore by 0.10.0 reads only a tombstone's first part. Errors: `conflict`, storage errors.
+ */
+export async function deleteConversations(
   { library, append }: DeletionDeps,
   account: ScopedAccount,
-  id: ConversationId,
-): Promise<Record<string, never>> {
+  find: () => Promise<VisibleConversation[]>,
+): Promise<ConversationId[]> {
   for (let tries = 1; ; tries++) {
-    const { head, row } = await library.find(account, id)
-    const chunks = await digestsOf(library.reader, account.id, row.id)
+    const found = await find()
+    const tombstones: Change[] = []
+    for (const { head, row } of found) {
+      const chunks = await digestsOf(library.reader, account.id, row.id)
+      tombstones.push({
+        type: 'library.conversation-deleted',
+        parts: digestParts(chunks).map((some) => ({ conversation: head.id, incarnation: row.incarnation, chunks: some })),
+        prepared: REQUIRE_ALL_CHUNKS,
+      })
+    }
     try {
-      await append(account.id, [
-        {
-          type: 'library.conversation-deleted',
-          parts: digestParts(chunks).map((some) => ({ conversation: head.id, incarnation: row.incarnation, chunks: some })),
-          prepared: REQUIRE_ALL_CHUNKS,
-        },
-      ])
-      return {}
+      await append(account.id, tombstones)
+      return found.map(({ id }) => id)
     } catch (error) {
       if (tries === MAX_ATTEMPTS || !isVivimError(error, 'conflict')) throw error
     }

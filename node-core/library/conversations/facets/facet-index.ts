@@ -8,6 +8,7 @@ import type { Reader } from '../../../ports/storage.ts'
 import { type FacetKind, facetKinds, openNames } from './facets.ts'
 import type { Grouping, GroupingOf } from './grouping.ts'
 import { NumberSet } from './number-set.ts'
+import { createQuestionCounts, type QuestionCounts } from './question-counts.ts'
 import { foldedTag } from './taggings.ts'
 
 /** `private` takes no names. */
@@ -16,6 +17,7 @@ type FilterKind = FacetKind | 'projectLimit' | 'private'
 export interface FacetIndex {
   /** Local ids of conversations, visible or not, that have any of `names`. Tags and projects match case-insensitively. */
   having(account: number, kind: FilterKind, names: readonly string[]): Promise<NumberSet>
+  asking: QuestionCounts['asking']
   /** Every name with the conversations that have it. */
   all(account: number): Promise<Readonly<Record<FacetKind, ReadonlyMap<string, NumberSet>>>>
   /** The conversations that have the field `origins`. */
@@ -27,12 +29,14 @@ export interface FacetIndex {
 /** The part of the index that search needs, as plain data that can be sent to its thread. */
 export interface FacetLookup {
   having(account: number, kind: FilterKind, names: readonly string[]): Promise<Iterable<number>>
+  asking: QuestionCounts['asking']
   /** Every tag with the conversations that have it. */
   tags(account: number): Promise<ReadonlyMap<string, readonly number[]>>
 }
 
 export const facetLookup = (index: FacetIndex): FacetLookup => ({
   having: async (account, kind, names) => [...(await index.having(account, kind, names))],
+  asking: index.asking,
   tags: async (account) => new Map([...(await index.all(account)).tag].map(([tag, having]) => [tag, [...having]])),
 })
 
@@ -63,6 +67,7 @@ function inProject(grouping: Grouping, imported: ReadonlyMap<string, NumberSet>,
 
 export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: GroupingOf): FacetIndex {
   let known = new Map<number, Promise<AccountFacets>>()
+  const questions = createQuestionCounts(reader, keysOf)
 
   async function refresh(account: number, before: Promise<AccountFacets> | undefined): Promise<AccountFacets> {
     const index = (await before) ?? {
@@ -136,10 +141,12 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: Gro
         else found.addAll(inProject(await groupingOf(account), by.project, name, kind === 'projectLimit'))
       return found
     },
+    asking: questions.asking,
     all: async (account) => (await current(account)).names,
     withOrigins: async (account) => (await current(account)).withOrigins,
     release() {
       known = new Map()
+      questions.release()
     },
   }
 }

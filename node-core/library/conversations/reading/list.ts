@@ -21,6 +21,9 @@ export interface Filters {
   private?: boolean | undefined
   tag?: readonly string[] | undefined
   made?: readonly string[] | undefined
+  minQuestions?: number | undefined
+  maxQuestions?: number | undefined
+  lastBefore?: number | undefined
   from?: number | undefined
   to?: number | undefined
   archived?: boolean | undefined
@@ -31,7 +34,11 @@ export interface Filters {
 }
 
 /** Builds the FROM and WHERE clauses. */
-async function filtered(facets: Pick<FacetLookup, 'having'>, account: ScopedAccount, filters: Filters): Promise<Query> {
+async function filtered(
+  facets: Pick<FacetLookup, 'having' | 'asking'>,
+  account: ScopedAccount,
+  filters: Filters,
+): Promise<Query> {
   const conditions = ['c.account = ?', 'c.state = ?', 'c.document = 0']
   const parameters: Value[] = [account.id, states.shown]
   /** `condition` must be trusted SQL. Pass user input in `values`. */
@@ -39,10 +46,11 @@ async function filtered(facets: Pick<FacetLookup, 'having'>, account: ScopedAcco
     conditions.push(condition)
     parameters.push(...values)
   }
-  const { source, from, to, import: importId } = filters
+  const { source, from, to, lastBefore, minQuestions, maxQuestions, import: importId } = filters
   if (source) and(`c.source IN (${source.map(() => '?').join(', ')})`, ...source.map((one) => sources.indexOf(one)))
   if (from !== undefined) and('c.updated >= ?', from)
   if (to !== undefined) and('c.created < ?', to)
+  if (lastBefore !== undefined) and('c.updated < ?', lastBefore)
   for (const name of ['archived', 'starred', 'inferred'] as const) {
     const wanted = filters[name]
     if (wanted !== undefined) and(`c.${name} = ?`, Number(wanted))
@@ -53,6 +61,8 @@ async function filtered(facets: Pick<FacetLookup, 'having'>, account: ScopedAcco
     if (names)
       and('c.id IN (SELECT value FROM json_each(?))', JSON.stringify([...(await facets.having(account.id, kind, names))]))
   }
+  if (minQuestions !== undefined || maxQuestions !== undefined)
+    and('c.id IN (SELECT value FROM json_each(?))', JSON.stringify(await facets.asking(account.id, minQuestions, maxQuestions)))
   const open = await whereOpen(account, 'c.id')
   and(open.sql, ...open.parameters)
   if (importId)
@@ -67,7 +77,7 @@ async function filtered(facets: Pick<FacetLookup, 'having'>, account: ScopedAcco
 
 /** Query for one page, newest first. Fetches one extra row to detect a next page. */
 export async function listQuery(
-  facets: Pick<FacetLookup, 'having'>,
+  facets: Pick<FacetLookup, 'having' | 'asking'>,
   account: ScopedAccount,
   filters: Filters,
   order: 'updated' | 'created',
@@ -84,7 +94,7 @@ export async function listQuery(
 
 /** Query for the local ids of all matching conversations. */
 export async function matchingIdsQuery(
-  facets: Pick<FacetLookup, 'having'>,
+  facets: Pick<FacetLookup, 'having' | 'asking'>,
   account: ScopedAccount,
   filters: Filters,
 ): Promise<Query> {

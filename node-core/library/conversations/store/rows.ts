@@ -39,6 +39,8 @@ export interface Head {
   models: string[]
   /** Absent in a row that a release up to 0.6.0 wrote last. */
   length?: number
+  /** Absent in a row that a release up to 0.10.0 wrote last. */
+  questions?: number
   made?: MadeKind[]
 }
 
@@ -88,6 +90,7 @@ export function rowOf(state: ConversationState, account: number, keys: AccountKe
     title: view.title,
     models: view.models,
     length: view.length,
+    questions: view.questions,
     ...(view.made.length > 0 && { made: view.made }),
   }
   const tree: StoredTree = { ...encodeTree(state.entries), blobs: state.blobs, ...(state.parents && { parents: state.parents }) }

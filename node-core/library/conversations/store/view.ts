@@ -25,6 +25,8 @@ export interface View {
   hidden: number
   /** The prompts and answers on the active path. */
   length: number
+  /** The prompts among them. */
+  questions: number
 }
 
 /** An assistant's message that a tool answers is a call. */
@@ -56,6 +58,7 @@ export function viewOf(state: ConversationState): View {
   const model = imported('model')
   if (models.size === 0 && model !== undefined) models.add(model)
   const path = leaf ? pathTo(byIdOf(entries), leaf) : []
+  const said = path.filter(isSaid)
   return {
     title: title ? title : null,
     created,
@@ -73,7 +76,8 @@ export function viewOf(state: ConversationState): View {
     messages: entries.length,
     branches: leaf ? entries.length - path.length : 0,
     hidden,
-    length: path.filter(isSaid).length,
+    length: said.length,
+    questions: said.filter(({ role }) => role === 'user').length,
   }
 }
 

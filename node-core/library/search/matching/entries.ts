@@ -92,3 +92,7 @@ export async function entriesOf(ranking: Ranking, clauses: number, options: Entr
   }
   return { entries, places, complete: complete.length, listed: complete.length + partial }
 }
+
+/** The conversations that have all the words. A note that stands on its own is none. */
+export const completeIn = ({ rows, ids, clauses }: Ranking, count: number): number[] =>
+  rows.flatMap((row) => (clauses[row]! >>> 0 === 2 ** count - 1 && ids[row]! > 0 ? ids[row]! : []))

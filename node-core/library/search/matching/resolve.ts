@@ -66,3 +66,9 @@ async function hasAtLeast({ segments, secrets }: Snapshot, word: string, prefix:
   }
   return false
 }
+
+export const withoutTypos = (clause: Clause): Clause => ({
+  ...clause,
+  ...(clause.kind === 'word' && { typos: 0 }),
+  ...(clause.or && { or: clause.or.map(withoutTypos) }),
+})

@@ -23,11 +23,11 @@ import {
   type SearchFilter,
 } from './candidates.ts'
 import { type Ranking, type Scored, scoreConversations, weighMessages } from './conversations.ts'
-import { type Entry, type EntryOptions, entriesOf } from './entries.ts'
+import { completeIn, type Entry, type EntryOptions, entriesOf } from './entries.ts'
 import { match } from './match.ts'
 import { FEW_DOCUMENTS, type Matches, type ResolvedClause } from './matches.ts'
 import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
-import { bytesOf, isUnknown, resolve, type Snapshot } from './resolve.ts'
+import { bytesOf, isUnknown, resolve, type Snapshot, withoutTypos } from './resolve.ts'
 import { byRank, type Hit, hitAt, offerAll, type Place, relevance, type SearchAfter, times } from './score.ts'
 import { hasPrefix, type ReadTexts, SecretFilter } from './secrets.ts'
 import { libraryLanguage, vocabularyOf } from './word-forms.ts'
@@ -74,6 +74,8 @@ export interface SearchIndex {
   search(query: Query, options: SearchOptions, signal?: AbortSignal): Promise<SearchResult>
   /** Like `search`, with one entry for each conversation. */
   conversations(query: Query, options: SearchOptions & EntryOptions, signal?: AbortSignal): Promise<ConversationResult>
+  /** Every conversation whose messages, title and notes together have all the words. No word is taken for a typo. */
+  having(query: Query, filter: SearchFilter, signal?: AbortSignal): Promise<number[]>
   /** The most common Latin-script language of the documents. */
   language(): Promise<Language | undefined>
   /** Adds the indexed words that share a stem with the query's unquoted words to their `forms`. */
@@ -106,6 +108,12 @@ export function searchIndex(parts: IndexDeps): SearchIndex {
     search: (query, options, signal) => retried(async () => searchMessages(await prepare(segments, query, options, signal))),
     conversations: (query, options, signal) =>
       retried(async () => searchConversations(await prepare(segments, query, { ...options, nearest: true }, signal), options)),
+    having: (query, filter, signal) =>
+      retried(async () => {
+        const exact = { ...query, required: query.required.map(withoutTypos) }
+        const search = await prepare(segments, exact, { ...filter, limit: 0, nearest: true }, signal)
+        return completeIn(await rankWithinDates(search), exact.required.length)
+      }),
     language: () => retried(async () => libraryLanguage(await segments.current())),
     withStemForms: (query, language) =>
       retried(async () => withStemForms(vocabularyOf(await segments.current()), query, language)),
@@ -193,12 +201,9 @@ async function searchMessages(search: Search): Promise<SearchResult> {
 
 async function searchConversations(search: Search, options: EntryOptions): Promise<ConversationResult> {
   const { limit } = options
-  const { entries, complete, listed } = await confirmed(search, async (most) => {
-    // The dates choose the conversations. One that began before them still has the words of its title and first messages.
-    const scored = await scoreMessages({ ...search, options: { ...search.options, from: undefined, to: undefined } })
-    for (const one of scored) one.outside = await outsideDates(one.segment, one.candidates, search.options)
-    return await entriesOf(await rankConversations(search, scored), search.required.length, { ...options, limit: most })
-  })
+  const { entries, complete, listed } = await confirmed(search, async (most) =>
+    entriesOf(await rankWithinDates(search), search.required.length, { ...options, limit: most }),
+  )
   const checked = entries.slice(0, limit + 1)
   const total = search.options.read
     ? complete > 0
@@ -206,6 +211,13 @@ async function searchConversations(search: Search, options: EntryOptions): Promi
       : checked.length
     : complete || listed
   return { hits: entries.slice(0, limit), more: entries.length > limit, estimatedTotal: total, nearest: complete === 0 }
+}
+
+/** The dates choose the conversations. One that began before them still has the words of its title and first messages. */
+async function rankWithinDates(search: Search): Promise<Ranking> {
+  const scored = await scoreMessages({ ...search, options: { ...search.options, from: undefined, to: undefined } })
+  for (const one of scored) one.outside = await outsideDates(one.segment, one.candidates, search.options)
+  return await rankConversations(search, scored)
 }
 
 async function rankConversations(search: Search, scored: Scored[]): Promise<Ranking> {

@@ -24,6 +24,7 @@ import { useProjects } from '../../../queries/library/projects.ts'
 import { useSources } from '../../../queries/library/sources.ts'
 import { useStatus } from '../../../queries/status.ts'
 import { isFolded } from '../entries.ts'
+import { LibraryOverview } from '../overview/lazy-overview.tsx'
 import { SampleOffer } from '../sample-offer.ts'
 import { AgentsWork, useSessions } from './agents-work.tsx'
 import { Chats, PastChats, useChats } from './chats.tsx'
@@ -101,6 +102,7 @@ export function Home({ isNarrow }: { isNarrow: boolean }) {
             {isSettled && isDevice && <DeviceDrafts />}
           </Suspense>
           <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
+          <LibraryOverview />
           {areChatsNewer && chatList}
           <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
           {!areChatsNewer && chatList}

@@ -1,0 +1,81 @@
+/** Finds the subjects of a library without a model. A subject is a name and a search, so it needs no storage and grants nothing. */
+import { setImmediate } from 'node:timers/promises'
+import { documentRoles } from '../../../ports/documents.ts'
+import type { FindDeps } from '../find.ts'
+import { talk } from '../related/related.ts'
+import { createSelect } from '../select.ts'
+import { languageOf } from '../text/languages.ts'
+import { clustersOf, type Sample } from './cluster.ts'
+import { describe, MIN_MEMBERS } from './describe.ts'
+import { createVocabulary, type Vocabulary } from './words.ts'
+
+export interface FoundSubject {
+  name: string
+  q: string
+}
+/** `account` and `conversations` are local ids. Only those conversations are read. */
+export type FindSubjects = (account: number, conversations: number[], signal: AbortSignal) => Promise<FoundSubject[]>
+
+const MAX_SUBJECTS = 24
+const MAX_CLUSTERS = 48
+/** The start of a conversation says what it is about. */
+const READ = { messages: 6, characters: 2000 }
+const CONVERSATIONS_PER_STEP = 20
+
+function nameOf(stems: readonly string[], { spelling }: Vocabulary): string {
+  const name = stems.map(spelling).join(', ')
+  return name.charAt(0).toUpperCase() + name.slice(1)
+}
+
+/** Without quotes, a search would take a word of a script without spaces apart. */
+const searched = (word: string): string => (/\p{Lo}/u.test(word) ? `"${word}"` : word.toLowerCase())
+
+export function createFindSubjects(deps: Pick<FindDeps, 'indexOf' | 'texts'>): FindSubjects {
+  const select = createSelect(deps)
+
+  async function read(account: number, ids: number[], { stemsIn }: Vocabulary, signal: AbortSignal): Promise<Sample[]> {
+    const wanted = new Set(ids)
+    const all = await deps.indexOf(account).documentsOf((id) => wanted.has(id))
+    const byConversation = Map.groupBy(all, ({ conversation }) => conversation)
+    const samples: Sample[] = []
+    for (const id of ids) {
+      if (samples.length % CONVERSATIONS_PER_STEP === 0) await setImmediate(undefined, { signal })
+      const hits = byConversation.get(id)?.filter(({ role }) => talk.has(role)) ?? []
+      const { title = [], messages = [] } = Object.groupBy(hits, ({ role }) =>
+        role === documentRoles.title ? 'title' : 'messages',
+      )
+      const documents = await deps.texts.documents(account, [...title, ...messages.slice(0, READ.messages)])
+      samples.push({
+        title: stemsIn(documents.find(Boolean)?.conversation?.title ?? ''),
+        text: documents.slice(title.length).flatMap((one) => stemsIn(one?.text.slice(0, READ.characters) ?? '')),
+      })
+    }
+    return samples
+  }
+
+  return async (account, ids, signal) => {
+    const language = languageOf({ required: [], excluded: [] }, await deps.indexOf(account).language())
+    const vocabulary = await createVocabulary(language)
+    const wordOf = (stem: string): string => searched(vocabulary.spelling(stem))
+    const positions = new Map(ids.map((id, at) => [id, at]))
+    const having = new Map<string, Set<number>>()
+    const subjects: (FoundSubject & { found: ReadonlySet<number> })[] = []
+    for (const cluster of clustersOf(await read(account, ids, vocabulary, signal)).take(MAX_CLUSTERS)) {
+      await setImmediate(undefined, { signal })
+      for (const stem of cluster.stems.filter((one) => !having.has(one))) {
+        const found = await select(account, { q: wordOf(stem) }, signal)
+        having.set(stem, new Set(found.flatMap((id) => positions.get(id) ?? [])))
+      }
+      const { groups, found, names = [] } = describe(cluster, having) ?? {}
+      if (
+        !groups ||
+        !found ||
+        subjects.some((earlier) => found.difference(earlier.found).size < Math.max(MIN_MEMBERS, found.size / 2))
+      )
+        continue
+      const q = groups.map((group) => group.map(wordOf).join(' OR ')).join(' ')
+      if (subjects.push({ name: nameOf(names, vocabulary), q, found }) === MAX_SUBJECTS) break
+    }
+    return subjects.map(({ name, q }) => ({ name, q }))
+  }
+}

@@ -1,0 +1,68 @@
+/** The overview, saved searches and the selection bar. */
+import { expect, it } from 'vitest'
+import { forTest } from '../kit/cleanup.ts'
+import { done, fill, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { chat, chatsOnSubjects, importChats } from '../kit/exports/subjects.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+
+async function library() {
+  const node = forTest(await socialNode())
+  const run = await importChats(node, [...chatsOnSubjects, chat('Long', 'First question', 'Second question')])
+  const count = async (input: object) => (await node.call('conversations.select', input)).items.length
+  return { node, run, count }
+}
+
+it('tags a subject’s chats from the import’s report, until Undo', async () => {
+  const { node, run, count } = await library()
+  await openApp(node, `/import/${run.id}`)
+  await press(/^Marathon/)
+  await press('Select')
+  await press('Select all')
+  await shows('10 selected')
+  await fill(screen.findByRole('textbox', { name: 'Tag' }), 'running')
+  await press('Add a tag')
+  await shows('Added “running” to 10 conversations.')
+  expect(await count({ tag: ['running'] })).toBe(10)
+  await press('Undo')
+  await shows('Undone.')
+  expect(await count({ tag: ['running'] })).toBe(0)
+})
+
+it('deletes the chats with one question', async () => {
+  const { node, count } = await library()
+  await openApp(node)
+  await press('Chats with one question')
+  await press('Select all')
+  await shows('40 selected')
+  await press('Delete …')
+  await press('Delete permanently')
+  await shows('Deleted 40 conversations.')
+  expect(await count({})).toBe(1)
+})
+
+it('keeps later matches private when the user ticks that while making a search’s results private', async () => {
+  const { node, count } = await library()
+  await openApp(node, '/search')
+  await fill(screen.findByRole('searchbox'), 'tenancy')
+  await press('Select')
+  await press('Select all')
+  await shows('10 selected')
+  await press('Make private')
+  await user.click(await screen.findByLabelText('Keep such chats private'))
+  await press('Make private', await screen.findByRole('dialog'))
+  await shows('10 conversations became private.')
+  await importChats(node, [chat('Later', 'My new tenancy')])
+  expect(await count({ private: true })).toBe(11)
+})
+
+it('opens a saved search with its filters by its address', async () => {
+  const { node } = await library()
+  const { id } = await node.call('saved-searches.save', { name: 'Long ones', q: 'question', filters: { questions: 'few' } })
+  await openApp(node)
+  await navigate(`/search?saved=${id}`)
+  await shows('2 to 5 questions')
+  await press('Saved search')
+  await press('Delete search')
+  await done()
+  expect((await node.call('saved-searches.list', {})).items).toEqual([])
+})
