@@ -31,3 +31,6 @@ export const appKit: Kit = {
   useHighlight,
   useOpen: useEntryState,
 }
+
+/** Everything is open, and a page is shown as its source. */
+export const paperKit: Kit = { ...appKit, Page: undefined, ArtifactTools: undefined, Enlarge: undefined, useOpen: () => [true] }

@@ -34,7 +34,7 @@ function PostFile({ file: { kind, name, alt }, load }: { file: PostAttachment; l
   })
   if (image) return <img className="v-picture" src={image} alt={alt || name} />
   return (
-    <div>
+    <div data-pending={kind === 'image' || undefined}>
       <Button onClick={() => save.run()}>{text('social.download', { name })}</Button>
       <ErrorNotice error={save.error} />
     </div>

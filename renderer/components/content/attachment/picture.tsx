@@ -1,7 +1,8 @@
-import { useEffect, useRef, useState } from 'react'
+import { use, useEffect, useRef, useState } from 'react'
 import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { type InertType, useBlobUrl } from '../../../queries/library/blobs.ts'
+import { OnPaper } from '../on-paper.ts'
 import css from './attachment.module.css'
 import { FileError } from './file-error.tsx'
 import { PictureView } from './picture-view.tsx'
@@ -27,6 +28,7 @@ export function Picture({ file, type, name }: { file: File; type: InertType; nam
         type="button"
         className={css.picture}
         style={ratio}
+        data-pending={!address || undefined}
         data-sized={ratio !== undefined}
         aria-label={text('content.image.open', { name: label })}
         onClick={() => setOpen(true)}
@@ -41,7 +43,7 @@ export function Picture({ file, type, name }: { file: File; type: InertType; nam
 /** Whether an element has come near the viewport. */
 function useNear() {
   const place = useRef<HTMLButtonElement>(null)
-  const [near, setNear] = useState(false)
+  const [near, setNear] = useState(use(OnPaper))
   useEffect(() => {
     const element = place.current
     if (!element || near) return

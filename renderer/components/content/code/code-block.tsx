@@ -1,11 +1,12 @@
 import { WrapText } from 'lucide-react'
-import { useLayoutEffect, useRef, useState } from 'react'
+import { use, useLayoutEffect, useRef, useState } from 'react'
 import { CodeFrame, coloured, countLines, LONG_CODE_LINES } from '../../../../node-core/view/code/frame.ts'
 import type { CodeProps } from '../../../../node-core/view/kit.ts'
 import { useEntryState } from '../../../app/entry-state.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button, IconButton } from '../../button.tsx'
 import { CopyButton } from '../../copy-button.tsx'
+import { OnPaper } from '../on-paper.ts'
 import { useHighlight } from './highlight.ts'
 
 /** Lines shown while collapsed. */
@@ -18,7 +19,7 @@ export function CodeBlock({ code, language, name, id, wrapped = false }: CodePro
   const [wrap, setWrap] = useEntryState(`${id} wrap`, wrapped)
   const runs = useHighlight(code, language)
   const count = countLines(code)
-  const long = count > LONG_CODE_LINES
+  const long = !use(OnPaper) && count > LONG_CODE_LINES
   const shown = long && !whole ? code.slice(0, endOfLine(code, collapsedLines)) : code
   const label = name ?? language ?? ''
   const [box, wide] = useOverflows(shown, wrap)

@@ -29,7 +29,7 @@ export function Formula({ source, display = false }: { source: string; display?:
   }, [ready, source, display])
 
   return (
-    <span className={display ? 'v-display' : 'v-formula'} dir="ltr">
+    <span className={display ? 'v-display' : 'v-formula'} dir="ltr" data-pending={done === undefined || undefined}>
       <span ref={place} hidden={!done} />
       {!done && (
         <code className="v-tex" title={done === false ? text('content.formula.failed') : undefined}>

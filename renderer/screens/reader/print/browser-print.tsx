@@ -4,6 +4,7 @@ import { useText } from '../../../app/language/language.tsx'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import type { LoadedUnits, Unit } from '../../../queries/library/units.ts'
 import type { Annotations } from '../use-annotations.ts'
+import { fitFormulas } from './paper.tsx'
 import { PrintLayout } from './print-layout.tsx'
 import css from './print-view.module.css'
 
@@ -29,6 +30,7 @@ export function BrowserPrint(props: {
       // The app's own print view is already rendered.
       if (document.querySelector('[data-print]')) return
       flushSync(() => setPrinted(completeContent(latest.current) ?? 'partly'))
+      fitFormulas()
     }
     const after = () => setPrinted(undefined)
     window.addEventListener('beforeprint', before)

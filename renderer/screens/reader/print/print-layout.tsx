@@ -11,6 +11,7 @@ import { unitForDisplay } from '../transcript/edits.ts'
 import { rowsOf } from '../transcript/rows.ts'
 import { useSpeaker } from '../transcript/speaker.ts'
 import type { Annotations } from '../use-annotations.ts'
+import { Paper } from './paper.tsx'
 import css from './print-view.module.css'
 
 interface PrintLayoutProps {
@@ -26,7 +27,6 @@ interface PrintLayoutProps {
   readonly left?: { readonly count: number; readonly total: number } | undefined
 }
 
-/** The print layout. While mounted, it replaces the screen in printouts. */
 export function PrintLayout({ conversation, units, annotations, shown, showHidden, left }: PrintLayoutProps) {
   const text = useText()
   const intl = useIntl()
@@ -34,14 +34,14 @@ export function PrintLayout({ conversation, units, annotations, shown, showHidde
   const day = (time: number) => intl.formatDate(time, { dateStyle: 'long' })
   const facts = [sourceName(source, text), ...models.slice(0, 3), ...(created === null ? [] : [day(created)])]
   return (
-    <div className={css.paper} aria-hidden data-print={units && shown >= units.length ? 'ready' : 'soon'}>
+    <Paper isReady={units !== undefined && shown >= units.length}>
       <h1 dir="auto">{useTitle(conversation.id, conversation.title)}</h1>
       <p className={css.facts}>{facts.join(' · ')}</p>
       {units && (
         <Printed units={units} annotations={annotations} shown={shown} conversation={conversation} showHidden={showHidden} />
       )}
       {left && <p className={css.facts}>{text('reader.print.limit', left)}</p>}
-    </div>
+    </Paper>
   )
 }
 
@@ -78,13 +78,7 @@ function Printed({
             {unit.time !== undefined && <time>{intl.formatDate(unit.time, { dateStyle: 'medium', timeStyle: 'short' })}</time>}
           </h2>
         )}
-        {unit.kind === 'code' ? (
-          <pre dir="ltr">
-            <code>{unit.code ?? unit.text}</code>
-          </pre>
-        ) : (
-          <UnitContent unit={unit} around={row.around} under={row.under} />
-        )}
+        <UnitContent unit={unit} around={row.around} under={row.under} />
         <Cited unit={unit} />
         {unit !== units[index] && <p className={css.facts}>{text('reader.edit.made')}</p>}
       </div>

@@ -11,6 +11,7 @@ import { useTitle } from '../../../queries/library/first-words.ts'
 import { loadUnits, type Unit, type UnitPath } from '../../../queries/library/units.ts'
 import { useAnnounce } from '../announce.tsx'
 import type { Annotations } from '../use-annotations.ts'
+import { useWhenDrawn } from './paper.tsx'
 import { PrintLayout } from './print-layout.tsx'
 import css from './print-view.module.css'
 
@@ -43,8 +44,8 @@ export function PrintView(props: {
   const failed = (error: unknown) => announce(errorText(error, text))
   const save = () => host.call('page.pdf', { name: title })
   const saved = (ended: { saved: boolean }) => ended.saved && announce(text('reader.pdf.saved'))
-  const ending = useRef({ done, failed, save, saved })
-  ending.current = { done, failed, save, saved }
+  const ending = useRef({ done, failed })
+  ending.current = { done, failed }
 
   useEffect(() => {
     const abort = new AbortController()
@@ -59,30 +60,15 @@ export function PrintView(props: {
   // Wait for the user's edits to load.
   const ready = units !== undefined && shown >= units.length && !annotations.pending
   useEffect(() => {
-    if (!units) return
-    if (shown < units.length) {
-      const frame = requestAnimationFrame(() => setShown(shown + atOnce))
-      return () => cancelAnimationFrame(frame)
-    }
-    if (!ready) return
-    const end = () => ending.current.done()
-    const drawn = (work: () => void) => {
-      let frame = requestAnimationFrame(() => {
-        frame = requestAnimationFrame(work)
-      })
-      return () => cancelAnimationFrame(frame)
-    }
-    if (how === 'pdf') {
-      const { current } = ending
-      return drawn(() => void current.save().then(current.saved, current.failed).finally(end))
-    }
-    window.addEventListener('afterprint', end, { once: true })
-    const stop = drawn(() => window.print())
-    return () => {
-      stop()
-      window.removeEventListener('afterprint', end)
-    }
-  }, [units, ready, shown, how])
+    if (!units || shown >= units.length) return
+    const frame = requestAnimationFrame(() => setShown(shown + atOnce))
+    return () => cancelAnimationFrame(frame)
+  }, [units, shown])
+  useWhenDrawn(ready, () => {
+    if (how === 'pdf') return void save().then(saved, failed).finally(done)
+    window.addEventListener('afterprint', done, { once: true })
+    window.print()
+  })
 
   return createPortal(
     <>

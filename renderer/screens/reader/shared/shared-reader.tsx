@@ -178,7 +178,7 @@ export function SharedReader(props: SharedReaderProps) {
   const marked = found?.pattern ?? (highlight?.chosen ? passage : undefined)
   useSearchedWords(scroller, finding.open ? undefined : marked, found ? undefined : '[data-highlight] > [data-unit]')
 
-  const [hasAllRows, renderAllRows] = useAllRows()
+  const { hasAllRows, isPrinting, renderAllRows, print } = useAllRows()
   function find(): boolean {
     if (isCovered) props.closePane?.()
     return finding.show()
@@ -188,8 +188,8 @@ export function SharedReader(props: SharedReaderProps) {
     const all = scroller.current?.querySelector('[role="feed"]')
     if (all) getSelection()?.selectAllChildren(all)
   }
-  useReaderKeys({ find, print: () => window.print(), selectAll })
-  useCommands({ find })
+  useReaderKeys({ find, print, selectAll })
+  useCommands({ find, print })
   const keys = { ...movingKeys(reading, useGoBack(props.parent)), note: () => reply?.(jump.current ?? 0) }
   const outline = useMemo(() => outlineOf(units), [units])
   const hasOutline = panel.open && !pane
@@ -214,6 +214,7 @@ export function SharedReader(props: SharedReaderProps) {
         className={`${reader.reader} ${css.reader}`}
         aria-label={text('reader')}
         data-full-height
+        data-printing={isPrinting || undefined}
         data-panel={hasOutline && panel.beside}
         data-document={shownDocument && opened.layout}
         data-finding={finding.open}
@@ -290,6 +291,7 @@ export function SharedReader(props: SharedReaderProps) {
                       current={jump.current === index}
                       marked={jump.marked === index}
                       isHighlight={highlight !== undefined && index >= highlight.unit && index <= highlight.lastUnit}
+                      isPrinting={isPrinting}
                       isStep={content.units[index]?.step === true}
                       file={file(content.units[index]?.attachment ?? -1)}
                       aside={asides.get(index)}

@@ -6,8 +6,9 @@ import { PartHeading } from '../../../../node-core/view/post.ts'
 import { UnitContent } from '../../../../node-core/view/unit-content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { IconButton } from '../../../components/button.tsx'
-import { appKit } from '../../../components/content/kit.ts'
+import { appKit, paperKit } from '../../../components/content/kit.ts'
 import { parseOnce } from '../../../components/content/markdown/parsed.ts'
+import { OnPaper } from '../../../components/content/on-paper.ts'
 import heads from '../transcript/message-head.module.css'
 import rows from '../transcript/unit-row.module.css'
 import { RowFrame, type UnitRowProps } from '../transcript/unit-row.tsx'
@@ -18,6 +19,7 @@ const Content = memo(UnitContent)
 
 interface Props extends Pick<UnitRowProps, 'row' | 'index' | 'total' | 'name' | 'current' | 'marked'> {
   isHighlight: boolean
+  isPrinting: boolean
   /** Whether a sub-agent took this step. */
   isStep: boolean
   /** Shown for an attachment. */
@@ -28,7 +30,7 @@ interface Props extends Pick<UnitRowProps, 'row' | 'index' | 'total' | 'name' | 
 }
 
 /** A unit of shared content, with the replies to it. */
-export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }: Props) {
+export function SharedRow({ isHighlight, isPrinting, isStep, file, aside, reply, ...frame }: Props) {
   const text = useText()
   const { row, index, name, current } = frame
   const { unit, named, around, under, result } = row
@@ -43,13 +45,16 @@ export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }:
           </div>
         )}
         <div className={rows.text} data-unit={index}>
-          <KitContext value={kit}>
+          <KitContext value={isPrinting ? paperKit : kit}>
             {unit.kind === 'attachment' ? (
               file
             ) : isPartHeading(unit) ? (
               <PartHeading unit={unit} />
             ) : (
-              <Content unit={unit} around={around} under={under} result={result} />
+              // The kits have different hooks.
+              <OnPaper key={String(isPrinting)} value={isPrinting}>
+                <Content unit={unit} around={around} under={under} result={result} />
+              </OnPaper>
             )}
           </KitContext>
         </div>

@@ -1,16 +1,36 @@
 import { useEffect, useState } from 'react'
 import { flushSync } from 'react-dom'
+import { fitFormulas, useWhenDrawn } from '../print/paper.tsx'
 
-/** Only the rows near the screen exist, but printing and “Select all” need every one. Returns whether to render them, and a way to ask for it. */
-export function useAllRows(): readonly [boolean, () => void] {
-  const [isWanted, setWanted] = useState(false)
+interface AllRows {
+  readonly hasAllRows: boolean
+  readonly isPrinting: boolean
+  renderAllRows(): void
+  /** Unlike the browser's own command, it waits for pictures and diagrams. */
+  print(): void
+}
+
+/** Only the rows near the screen exist, but printing and “Select all” need every one. */
+export function useAllRows(): AllRows {
+  const [reason, setReason] = useState<'selection' | 'print' | 'browser-print'>()
   useEffect(() => {
     const abort = new AbortController()
     const { signal } = abort
-    window.addEventListener('beforeprint', () => flushSync(() => setWanted(true)), { signal })
-    window.addEventListener('afterprint', () => setWanted(false), { signal })
-    document.addEventListener('selectionchange', () => getSelection()?.isCollapsed && setWanted(false), { signal })
+    function beforePrint(): void {
+      flushSync(() => setReason('browser-print'))
+      fitFormulas()
+    }
+    const deselect = (): void => setReason((before) => (before === 'selection' ? undefined : before))
+    window.addEventListener('beforeprint', beforePrint, { signal })
+    window.addEventListener('afterprint', () => setReason(undefined), { signal })
+    document.addEventListener('selectionchange', () => getSelection()?.isCollapsed && deselect(), { signal })
     return () => abort.abort()
   }, [])
-  return [isWanted, () => flushSync(() => setWanted(true))]
+  useWhenDrawn(reason === 'print', () => window.print())
+  return {
+    hasAllRows: reason !== undefined,
+    isPrinting: reason === 'print' || reason === 'browser-print',
+    renderAllRows: () => flushSync(() => setReason('selection')),
+    print: () => setReason('print'),
+  }
 }
