@@ -10,6 +10,8 @@ import { confirmedAuthority, parseHostAddress } from './hosted.ts'
 
 const method = uploads['uploads.send']
 
+const BUSY = new Set([429, 502, 503, 504])
+
 type Send = (input: InputOf<'uploads.send'>, body: Uint8Array) => Promise<Uploaded>
 
 async function readToken(path: string): Promise<string> {
@@ -46,7 +48,7 @@ export async function senderTo(
       throw errorOf({ code: answer.code, text: typeof answer.detail === 'string' ? answer.detail : '' })
     // A proxy answers in its own way.
     throw new VivimError(
-      response.status === 413 ? 'too-large' : 'peer-failed',
+      response.status === 413 ? 'too-large' : BUSY.has(response.status) ? 'unavailable' : 'peer-failed',
       `${origin} answered with HTTP ${response.status}, and not as a VIVIM node.`,
     )
   }

@@ -4,10 +4,12 @@ import { stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { after } from '../../../adapters/clock.ts'
 import type { ArchiveEntry } from '../../../base/exporter.ts'
 import { attempt } from '../../../contract/attempt.ts'
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { MINUTE } from '../../../contract/durations.ts'
+import { isVivimError, throwIfCancelled, VivimError } from '../../../contract/errors.ts'
 import type { SpeakerAnswer } from '../../../contract/library/speakers.ts'
 import { uploadLimits } from '../../../contract/library/uploads.ts'
 import { archiveOf } from '../../../library/export/archive.ts'
@@ -17,6 +19,7 @@ import { normalFolder } from '../../../library/projects/folders.ts'
 import { createRepositoryFinder, diskFiles } from '../../../library/projects/git-files.ts'
 import { readAtMost } from '../../../util/bytes.ts'
 import type { InputOf } from '../../client/client.ts'
+import { untilFree } from '../../client/until-free.ts'
 import { senderTo } from '../../client/upload.ts'
 import type { ExitCode } from '../arguments.ts'
 import type { Context } from '../context.ts'
@@ -32,6 +35,9 @@ interface Sending {
   answer: SpeakerAnswer | undefined
 }
 type Packed = InputOf<'uploads.send'> & { body: Uint8Array }
+
+/** The guide gives a hook 60 seconds. */
+const PATIENCE_MS = { usual: 5 * MINUTE, hook: 45_000 } as const
 
 const readWhole = (source: AsyncIterable<Uint8Array>): Promise<Buffer> =>
   readAtMost(
@@ -88,7 +94,13 @@ async function send({ terminal, signal }: Context, { what, name, answer, ...targ
     return 0
   }
   const { body, ...fields } = packed
-  const result = await upload({ ...fields, ...answer }, body)
+  const result = await untilFree(() => upload({ ...fields, ...answer }, body), {
+    milliseconds: what === 'hook' ? PATIENCE_MS.hook : PATIENCE_MS.usual,
+    async wait(milliseconds, { code }) {
+      if (code !== 'peer-unreachable') terminal.say(`The node is busy. Trying again in ${milliseconds / 1000} s.`)
+      await sleep(milliseconds, undefined, { signal }).catch(() => throwIfCancelled(signal))
+    },
+  })
   const outcome =
     result.state === 'waiting'
       ? 'Sent. The node has stored it, and has not finished importing it.'
