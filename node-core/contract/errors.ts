@@ -184,6 +184,7 @@ export const catalogue = {
   // importing
   'import-empty': entry(422, 'The file is empty.'),
   'import-unknown-format': entry(422, 'Unrecognized export format.'),
+  'import-not-watched': entry(422, 'This folder is not watched for this kind of file. Import it yourself.'),
   'import-damaged': entry(422, 'The file is damaged or incomplete.'),
   'import-unsafe-name': entry(422, 'The archive contains an unsafe file path.'),
   'import-bomb': entry(422, 'The archive exceeds the extraction limits.'),

@@ -111,6 +111,9 @@ export const importReasons = {
   'activities-unknown': 'skipped records of an unknown activity without a response: {records, number}',
   'records-unknown': 'written by a newer {program}; records that were not understood, and are kept: {records, number}',
   'table-unknown': 'written by a newer version: the table “{table}” was not understood (rows: {rows, number})',
+  'chat-empty': 'this chat is listed, but no message of it was found; a newer version may have written it',
+  'parts-missing':
+    'files of conversations that the export lists are missing: {files, number}, such as “{first}”; import all parts of the export',
   'history-missing': 'earlier turns are missing: import it together with the session that it continues or was forked from',
   'markup-unknown': 'answers with markup that was not understood, which may show as raw text or be missing: {count, number}',
   'answer-off-branch': 'prompts whose answer is on another branch, and is not shown or shared with them: {count, number}',

@@ -3,6 +3,7 @@
 import { type Conversation, documentKindOf, type Json } from '../../contract/content.ts'
 import { type ImportReason, importReason } from '../../contract/library/import-reasons.ts'
 import { agentNameOf, doubtsIn, type UnknownShape } from '../../contract/library/not-understood.ts'
+import { isPlaceholderTitle } from '../../contract/library/title.ts'
 import { restateAuthors, stateAuthors } from './authors.ts'
 import { linkContinuation } from './continuation.ts'
 import { noteDoubts } from './doubts.ts'
@@ -26,6 +27,12 @@ interface Noticed {
 }
 
 export const isDocument = (conversation: Conversation): boolean => documentKindOf(conversation) !== undefined
+
+/** Services name a chat after its first message. */
+const isNamedButEmpty = (conversation: Conversation): boolean =>
+  !isDocument(conversation) &&
+  !isPlaceholderTitle(conversation.title || 'Untitled') &&
+  conversation.messages.every(({ parts }) => parts.length === 0)
 
 /** Changes the conversation in place. */
 export async function finishConversation(
@@ -55,6 +62,7 @@ export async function finishConversation(
     const path = activePath(conversation)
     noteDoubts(conversation, path)
     if (!isDocument(conversation)) findings.push(...lossesIn(conversation, path, sourceText))
+    if (isNamedButEmpty(conversation)) findings.push(importReason('chat-empty'))
   }
   if (format?.titleFromPrompt && !conversation.title)
     put(conversation, 'title', fallbackTitle(conversation, (await find?.(conversation.source, conversation.key))?.title))

@@ -15,6 +15,8 @@ import { utf8Check } from './utf8.ts'
 const smallDocument = 4096
 /** Bytes searched for the closing tag at the end of an HTML file. */
 const tailBytes = 4096
+/** Bytes searched for the first lines of a file without an extension. */
+const firstLinesBytes = 256 * 1024
 
 /**
  * Reads every file, verifying checksums, JSON structure and text encoding. Attachments may hold anything. Invalid JSON
@@ -72,8 +74,13 @@ async function checkFile(file: ExportFile, alone: boolean, signal?: AbortSignal)
 
 const knownText = new Set(['jsonl', 'ndjson', 'csv', 'tsv', 'html', 'htm', 'md', 'txt'])
 
+/** JSON Lines do not count, because a damaged line costs only itself. Their lines are whole objects. */
 async function beginsLikeJson(file: ExportFile): Promise<boolean> {
-  return /^\ufeff?\s*[[{]/.test(Buffer.from(await file.head(64)).toString())
+  const head = new TextDecoder().decode(await file.head(firstLinesBytes)).trim()
+  const lines = head.split(/\s*\n/, 5)
+  const isRecord = (line = ''): boolean => line.startsWith('{') && jsonOf(Buffer.from(line)) !== undefined
+  const isLines = lines.length > 1 && head.startsWith('{') && (isRecord(lines[0]) || lines.filter(isRecord).length > 1)
+  return /^[[{]/.test(head) && !isLines
 }
 
 async function checkCsv(file: ExportFile, signal?: AbortSignal): Promise<void> {

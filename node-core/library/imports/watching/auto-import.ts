@@ -9,7 +9,7 @@ import type { Clock } from '../../../ports/clock.ts'
 import { withAncestors } from '../../../text/rollout-names.ts'
 import type { ImportJobs } from '../jobs.ts'
 import type { ImportOwner, ImportRecord } from '../records.ts'
-import { batchOutcome, groupBySession, growsByLines, isLooseAgent, isToolResult, type Recognised } from './rules.ts'
+import { batchOutcome, groupBySession, growsByLines, isExportName, isLooseAgent, isToolResult, type Recognised } from './rules.ts'
 import type { PendingFile, WatchedFolder } from './watched-folder.ts'
 
 /** Detects formats by reading only the start of each file. */
@@ -174,7 +174,7 @@ async function recordOutcome(
   if (end === 'failed') await folder.remember(files, 'failed', code)
   else {
     const refs = record.report?.warnings
-      .filter(({ code }) => /^(?:records|table|markup)-unknown$/.test(code ?? ''))
+      .filter(({ code }) => /^(?:(?:records|table|markup)-unknown|chat-empty)$/.test(code ?? ''))
       .map(({ ref }) => ref)
     const isPartly = ({ path }: PendingFile): boolean => refs?.some((ref) => ref.includes(basename(path))) ?? false
     await folder.remember(
@@ -185,7 +185,7 @@ async function recordOutcome(
   return { rest: folder.kind === 'sessions' && groups < limit ? 'short' : 'none', limit: limit * 2 }
 }
 
-/** Returns the files whose format matches the folder kind. Others are skipped until they change, and unreadable ones until the next scan. */
+/** Returns the files whose format matches the folder kind. Others are skipped until they change, which the folder's entry says, and unreadable ones until the next scan. */
 async function filterByFormat(
   folder: WatchedFolder,
   ready: readonly PendingFile[],
@@ -205,16 +205,21 @@ async function filterByFormat(
           folder.path,
           strange.map(({ path }) => path),
         )
-  const none = new Set(stray)
+  /** With the reason to show, unless the file has nothing to do with conversations. */
+  const none = new Map<PendingFile, ErrorCode | undefined>(stray.map((file) => [file, undefined]))
   const unreadable = new Set<string>()
   for (const [n, file] of strange.entries()) {
     const answer = answers[n]
     if (answer === undefined) unreadable.add(file.path)
-    else if (!answer || (folder.kind === 'sessions' ? !isSession(answer) : sessionsOnly.test(answer.format))) none.add(file)
+    else if (!answer) none.set(file, undefined)
+    else if (answer.isBrokenArchive) none.set(file, 'import-damaged')
+    else if (folder.kind === 'exports' && sessionsOnly.test(answer.format)) none.set(file, 'import-not-watched')
+    else if (folder.kind === 'sessions' && (!isSession(answer) || isExportName(file.path)))
+      none.set(file, agentNameOf(answer.source) && !isExportName(file.path) ? undefined : 'import-not-watched')
     else if (answer.session !== undefined) sessionOf.set(file.path, answer.session)
   }
   folder.postpone(unreadable)
-  if (none.size > 0) await folder.remember([...none], 'passed')
+  for (const [code, some] of Map.groupBy(none.keys(), (file) => none.get(file))) await folder.remember(some, 'passed', code)
   return ready.filter((file) => !none.has(file) && !unreadable.has(file.path))
 }
 

@@ -32,6 +32,7 @@ async function recogniseFile(folder: string, path: string): Promise<Recognised> 
     const session = lineShapes(await headText(file), 1)[0]?.get('sessionId')
     return { source: service, format: name, session: session && dirName(path) + session }
   } catch (error) {
+    if (isVivimError(error, 'import-damaged') && /\.zip$/i.test(path)) return { source: '', format: '', isBrokenArchive: true }
     const isUnreadable = isVivimError(error, 'not-found', 'bad-request') || (error instanceof Error && 'syscall' in error)
     return isUnreadable ? undefined : null
   }

@@ -11,7 +11,9 @@ export type FolderKind = 'sessions' | 'exports'
  * unknown, and undefined if the file could not be read.
  */
 export type Recognised =
-  { source: string; format: string; session?: string | undefined; base?: string | undefined } | null | undefined
+  | { source: string; format: string; session?: string | undefined; base?: string | undefined; isBrokenArchive?: true }
+  | null
+  | undefined
 
 /** Metadata of a file, or of an extracted export folder treated as one file. */
 export interface ScannedFile {
@@ -33,7 +35,13 @@ export function isCandidate(kind: FolderKind, path: string): boolean {
   // Also skip paths that could escape the folder on Windows.
   if (name.startsWith('.') || unfinished.test(name) || /\\|^[a-z]:/i.test(path)) return false
   if (kind === 'exports') return !path.includes('/') && /\.(?:zip|json|jsonl|ndjson|html?)$/i.test(name)
-  return /\.jsonl(?:\.zst)?$/i.test(name) || sessionJson.test(name) || isToolResult(path) || databaseOwner(name) !== undefined
+  return (
+    /\.jsonl(?:\.zst)?$/i.test(name) ||
+    isExportName(path) ||
+    sessionJson.test(name) ||
+    isToolResult(path) ||
+    databaseOwner(name) !== undefined
+  )
 }
 
 const sessionJson = filePattern('sessions', 'manifest')
@@ -56,6 +64,9 @@ const threadOf = (path: string): string | undefined => rolloutIds(path)?.thread
 const top = /^(?:conversations(?:[-_]\d+)?|prod-grok-backend|chat-[\da-f-]{36}|manifest-.*|vivim-export)\.json$/i
 /** A Google Takeout folder name, optionally numbered. */
 const takeout = /^takeout(?:[ -]?\(?\d+\)?)?$/i
+
+/** Whether a file at the top of a sessions folder may be an export. It is only looked at, to say that it is not imported. */
+export const isExportName = (path: string): boolean => /^(?:[^/]+\.zip|conversations(?:[-_]\d+)?\.json)$/i.test(path)
 
 /** Whether a folder looks like an extracted export, judging by its name and entries. */
 export const isUnpacked = (folder: string, names: readonly string[]): boolean =>

@@ -4,7 +4,7 @@ import { attempt } from '../../../contract/attempt.ts'
 import { filePattern } from '../../../contract/library/sources.ts'
 import { rolloutIds } from '../../../text/rollout-names.ts'
 import { databaseOwner } from '../reading/names.ts'
-import { type ScannedFile, sessionFolders } from './rules.ts'
+import { isExportName, type ScannedFile, sessionFolders } from './rules.ts'
 
 /** Reads only ids, and never waits for a lock. A database that cannot be read now counts as one session. */
 async function sessionsIn(path: string, sessionIds: Readonly<Record<string, string>>): Promise<number> {
@@ -27,7 +27,10 @@ async function sessionsIn(path: string, sessionIds: Readonly<Record<string, stri
 
 const companion = filePattern('companions', 'manifest')
 const isSessionFile = (path: string): boolean =>
-  /\.jsonl?(?:\.zst)?$/i.test(path) && !companion.test(path) && !/(?:^|\/)(?:agent-[^/]*$|subagents\/|tool-results\/)/i.test(path)
+  /\.jsonl?(?:\.zst)?$/i.test(path) &&
+  !companion.test(path) &&
+  !isExportName(path) &&
+  !/(?:^|\/)(?:agent-[^/]*$|subagents\/|tool-results\/)/i.test(path)
 
 export async function countSessions(folder: string, files: readonly ScannedFile[]): Promise<number> {
   const names = new Set<string>()

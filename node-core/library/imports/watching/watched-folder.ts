@@ -11,8 +11,18 @@ import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import { createLocks } from '../../../util/lock.ts'
 import { READERS_REVISION } from '../../conversations/index.ts'
+import { isDatabaseName } from '../reading/names.ts'
 import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
-import { growsByLines, isSettled, isToolResult, LONGEST_WAIT_MS, type Recognised, type ScannedFile, SETTLE_MS } from './rules.ts'
+import {
+  growsByLines,
+  isExportName,
+  isSettled,
+  isToolResult,
+  LONGEST_WAIT_MS,
+  type Recognised,
+  type ScannedFile,
+  SETTLE_MS,
+} from './rules.ts'
 import { scanFolder, statFile } from './scan.ts'
 import { countSessions } from './session-count.ts'
 import {
@@ -62,6 +72,8 @@ const SESSION_DEBOUNCE_MS = 500
 /** Minimum pause as a multiple of scan duration. Limits scanning to 5% of the time. */
 const SCAN_PAUSE_FACTOR = 20
 const ROWS = 200
+/** The current revision, and then earlier ones. The second number rises when readers find more in a file than the store has kept. */
+const REVISIONS = [`${READERS_REVISION}.1`, '3']
 
 export type WatchedFolder = ReturnType<typeof watchedFolder>
 
@@ -102,8 +114,8 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   const versionedHash = (file: string, { state }: ScannedFile): string => fileStateHash(owner, file, `${state}/${parts.version}`)
 
   /** What is stored for an imported session, so that new readers read it again. */
-  const revisedHash = (file: string, { state }: ScannedFile): string =>
-    fileStateHash(owner, file, `${state}/readers ${READERS_REVISION}`)
+  const revisedHash = (file: string, { state }: ScannedFile, revision = REVISIONS[0]): string =>
+    fileStateHash(owner, file, `${state}/readers ${revision}`)
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
@@ -192,11 +204,14 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       const waitingSince = unsettled.get(one.path) ?? now
       unsettled.delete(one.path)
       const row = kept?.get(before.file)
-      if (row?.state === before.known && row.outcome === 'taken' && folder.kind === 'sessions') {
-        waiting.push({ ...one, file: before.file, known: before.known, again: true, isOutdated: true })
+      const { file, known } = before
+      before.revised ??= revisedHash(file, one)
+      const isStale = folder.kind === 'sessions' && row?.outcome === 'taken' && row.state !== before.revised
+      if (isStale && (row.state === known || REVISIONS.some((revision) => row.state === revisedHash(file, one, revision)))) {
+        // A database may hold chats that earlier readers did not find.
+        waiting.push({ ...one, file, known, again: true, ...(!isDatabaseName(one.path) && { isOutdated: true }) })
         continue
       }
-      before.revised ??= revisedHash(before.file, one)
       if (row && (row.state === before.known || row.state === before.revised || row.state === versionedHash(before.file, one)))
         continue
       const isFollowed = growsByLines(one.path) && (row?.outcome ?? 'taken') === 'taken'
@@ -277,7 +292,8 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     stoppedBy(): ErrorCode | undefined {
       if (trouble || folder.kind !== 'sessions' || files.length === 0) return trouble?.code
       const newest = files.reduce((a, b) => (b.modified > a.modified ? b : a))
-      return kept?.get(seen.get(newest.path)?.file ?? '')?.fault?.code
+      const row = kept?.get(seen.get(newest.path)?.file ?? '')
+      return row?.outcome === 'failed' ? row.fault?.code : undefined
     },
     currentState: () => ({
       looked,
@@ -286,7 +302,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       sessions,
       files:
         folder.kind === 'sessions'
-          ? files.filter(({ path }) => !isToolResult(path) && !path.includes('/subagents/')).length
+          ? files.filter(({ path }) => !isToolResult(path) && !isExportName(path) && !path.includes('/subagents/')).length
           : [...(kept?.values() ?? [])].filter(({ outcome }) => outcome === 'taken').length,
       // Omit failures of files that have since changed or been deleted.
       failed: files.flatMap(({ path }) => {

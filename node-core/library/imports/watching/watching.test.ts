@@ -150,6 +150,27 @@ describe('folders watched for automatic import', () => {
     await watching.close()
   })
 
+  it('name the files of the other kind and the broken archives that they leave out', async () => {
+    writeFileSync(join(downloads, 'recipes.json'), '{"apples": 3}')
+    writeFileSync(join(downloads, 'cut.zip'), 'PK\u0003\u0004 cut short')
+    writeFileSync(join(downloads, 's.jsonl'), session('s9', 'A session'))
+    writeFileSync(join(projects, 'conversations.json'), chatgpt('Quinces'))
+    const { watching, idle } = kit()
+    await watching.add(store.account, { path: downloads, kind: 'exports' }, true)
+    await watching.add(store.account, { path: projects, kind: 'sessions' }, true)
+    watching.begin()
+    await idle()
+    expect(await titles()).toEqual([])
+    const folders = watching.list(store.account)
+    expect(folders.map(({ state, files }) => `${state} ${files}`)).toEqual(['watching 0', 'watching 0'])
+    expect(folders.flatMap(({ failed }) => failed.map(({ path, code }) => `${path} ${code}`)).sort()).toEqual([
+      'conversations.json import-not-watched',
+      'cut.zip import-damaged',
+      's.jsonl import-not-watched',
+    ])
+    await watching.close()
+  })
+
   it('import an export that the browser unpacked in a downloads folder as one import', async (context) => {
     await requires(context, 'symlinks')
     const put = (path: string, text: string) => {

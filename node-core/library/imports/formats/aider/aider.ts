@@ -25,11 +25,12 @@ export const aider: Format = fileFormat({
       const messages = readSession(pieces[at + 1] ?? '')
       // A session with only startup output is not a conversation.
       if (messages.every(({ role }) => role === 'tool')) continue
-      const created = time(pieces[at]?.trim())
+      // Aider writes the computer's local time. The key reads it as UTC, so that it is the same in every time zone.
+      const written = pieces[at]?.trim() ?? ''
       yield linearConversation('aider', messages, {
-        created,
+        created: time(Date.parse(written.replace(' ', 'T'))),
         project: projectAt(repositoryOf(file)),
-        key: digestOf([created, messages.find(({ role }) => role !== 'tool')?.parts]),
+        key: digestOf([time(written), messages.find(({ role }) => role !== 'tool')?.parts]),
       })
     }
   },

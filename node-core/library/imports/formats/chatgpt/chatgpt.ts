@@ -15,6 +15,7 @@ import { assetsOf } from './assets.ts'
 import { readConversation } from './conversation.ts'
 import { readGroupChat } from './group.ts'
 import { addLibraryFiles, libraryFileOf } from './library.ts'
+import { missingParts } from './manifest.ts'
 import { addShown } from './shown.ts'
 import { readDocument, sidecarRecords } from './sidecars.ts'
 
@@ -56,6 +57,7 @@ export const chatgpt: Format = {
       return Object.keys(beside).length === 0 ? conversation : { ...conversation, extra: { ...conversation.extra, ...beside } }
     }
 
+    yield* missingParts(source, context.signal)
     for (const file of await filesOf(source, named, isMapping)) {
       for await (const element of jsonElements(file, { signal: context.signal })) {
         const ref = refOf(file.path, element.index, 'value' in element ? str(obj(element.value)?.['title']) : undefined)

@@ -1,6 +1,7 @@
 import type { SourceDescriptor } from '../format.ts'
 import { chatgpt } from './chatgpt.ts'
 import { chatgptPage } from './page.ts'
+import { chatgptTasks } from './tasks.ts'
 
 export const chatgptSource: SourceDescriptor = {
   number: 1,
@@ -15,5 +16,5 @@ export const chatgptSource: SourceDescriptor = {
       String.raw`Ads__?[^/]*\.zip|report\.html|(?:Financial|Contact Info|User Profile)/[^/]*\.(?:csv|json)`,
     ].join('|'),
   },
-  formats: [chatgpt, chatgptPage],
+  formats: [chatgpt, chatgptTasks, chatgptPage],
 }

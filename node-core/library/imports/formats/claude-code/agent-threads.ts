@@ -4,7 +4,7 @@ import { text, time } from '../fields.ts'
 import { emptyMessage, put, uniqueIds } from '../message-builders.ts'
 import { markInjected } from '../shared/injected.ts'
 import { orderTree } from '../tree.ts'
-import { isFromProgram } from './authors.ts'
+import { isFromChannel, isFromProgram } from './authors.ts'
 
 /** The main thread or a subagent's thread. */
 export interface AgentThread {
@@ -121,7 +121,7 @@ export function createAgentThreads(): AgentThreads {
       const parent = followsLast ? (strand.last ?? linkedParent) : linkedParent
       const message = emptyMessage(unique(text(line['uuid']) ?? `line-${number}`), parent?.id ?? null, role)
       put(message, 'time', time(line['timestamp']))
-      if (line['isMeta'] === true) message.hidden = true
+      if (line['isMeta'] === true && !isFromChannel(line)) message.hidden = true
       if (role === 'user' && (line['isCompactSummary'] === true || isFromProgram(line))) markInjected(message)
       if (strand.agent === undefined) dialogue.push(message)
       else {

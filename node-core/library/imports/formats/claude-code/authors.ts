@@ -2,7 +2,7 @@
 
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { obj, text } from '../fields.ts'
-import type { Prompts } from '../shared/injected.ts'
+import { keepInjected, type Prompts } from '../shared/injected.ts'
 import { taggedBlocks, textBeside } from '../shared/tagged-blocks.ts'
 
 /** A prompt that was typed while the agent worked has its origin in its attachment. */
@@ -14,6 +14,26 @@ export function isFromProgram(line: JsonObject): boolean {
   const origin = originOf(line)
   if (origin) return origin !== 'human' && origin !== 'channel'
   return line['promptSource'] === 'system' && !text(obj(line['message'])?.['content'])?.startsWith('<command-')
+}
+
+export const isFromChannel = (line: JsonObject): boolean => originOf(line) === 'channel'
+
+const relayed = /<channel(?: [^<>]{0,2000})?>([\s\S]*)<\/channel>/
+
+/** Takes a messenger's prompts out of their tag, which names the chat and the sender. */
+export function unwrapRelayed(messages: readonly Message[]): void {
+  for (const message of messages)
+    for (const part of message.role === 'user' && isFromChannel(message.extra ?? {}) ? message.parts : []) {
+      const inner =
+        part.type === 'text' &&
+        relayed
+          .exec(part.text)?.[1]
+          ?.replace(/\s*<\/channel>\s*<channel[^<>]*>\s*/g, '\n\n')
+          .trim()
+      if (!inner) continue
+      keepInjected(message, [part.text.replace(inner, '')])
+      part.text = inner
+    }
 }
 
 const commandTags = 'command-|local-command-|bash-|pasted_content'
@@ -40,6 +60,7 @@ export function claudeCodePrompts({ extra: session }: Conversation): Prompts {
       const source = text(extra['promptSource']) ?? ''
       return (
         originOf(extra) === 'human' ||
+        isFromChannel(extra) ||
         /^(?:typed|queued|suggestion)/.test(source) ||
         (source === 'sdk' && (isApp || (parts.length === 1 && isAllTags(written))))
       )

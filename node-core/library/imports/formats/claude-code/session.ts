@@ -14,7 +14,7 @@ import { separateInjected } from '../shared/injected.ts'
 import { addUnknown, noteUnknown } from '../shared/unknown.ts'
 import { attributeTo } from '../speakers.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
-import { claudeCodePrompts } from './authors.ts'
+import { claudeCodePrompts, unwrapRelayed } from './authors.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
 import { isKnownLine, mentionedPicture, replayOf, type SeenLine, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
@@ -233,6 +233,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       put(conversation, 'extra', nonEmptyObject(extra))
       noteUnknown(conversation, unknown)
       addUnknown(conversation, { missingHistory })
+      unwrapRelayed(conversation.messages)
       separateInjected(conversation, claudeCodePrompts(conversation))
       await queue.addMissing(conversation, context)
       return conversation

@@ -13,6 +13,7 @@ import { emptyMessage, projectAt, put, uniqueIds } from '../message-builders.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { noteUnknown } from '../shared/unknown.ts'
 import { speakerOf } from '../speakers.ts'
+import { asyncMessageIn } from './async-messages.ts'
 import { codexAdds } from './authors.ts'
 import { copiedMessages, isCopiedTurn, startsTurn } from './copies.ts'
 import { isKnownRecord } from './kinds.ts'
@@ -55,6 +56,8 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
   const rollbacks = new Map<Message | undefined, number>()
   /** The prompts that Codex recorded as the person's input. */
   const prompts = new Set<string>()
+  /** The last message that had only an event. A second event or an item may repeat it. */
+  let sent: string | undefined
   let ordinal = 0
   let inherits = false
   /** In a turn that was copied from another program, Codex records that program's own text as input too. */
@@ -108,6 +111,8 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
 
   const addItem = async (number: number, item: JsonObject, at: number | undefined): Promise<void> => {
     const speaker = (item['type'] ?? 'message') === 'message' ? speakerOf(item['role']) : 'unknown'
+    if (speaker === 'assistant' && sent && objects(item['content']).some((piece) => str(piece['text'])?.trim() === sent))
+      return note(item)
     if (speaker !== 'unknown') return await addMessage(number, item, speaker, at)
     if (item['type'] === 'ghost_snapshot') return note(item)
     const open = messages.at(-1)
@@ -136,6 +141,7 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
 
   const addTurn = (payload: JsonObject): void => {
     isCopying = false
+    sent = undefined
     model = text(payload['model']) ?? model
     cwd ??= text(payload['cwd'])
     const written = JSON.stringify(payload)
@@ -162,6 +168,15 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
     else note(line)
   }
 
+  const addAsync = async (number: number, line: JsonObject, written: string): Promise<void> => {
+    note(line)
+    const latest = messages.at(-1)?.parts.at(-1)
+    if (written === sent || (latest?.type === 'text' && latest.text.trim() === written)) return
+    sent = written
+    const item = { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: written }] }
+    await addMessage(number, item, 'assistant', time(line['timestamp']))
+  }
+
   const addOther = (line: JsonObject): void => {
     if (!isKnownRecord(line)) unknown.push(line)
     note(line)
@@ -179,7 +194,9 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       if (ordinal >= until && meta) return
       const payload = obj(line['payload'])
       const type = str(line['type'])
-      if (payload && type === 'session_meta') addMeta(payload)
+      const written = payload && type === 'event_msg' ? asyncMessageIn(payload) : undefined
+      if (written) await addAsync(number, line, written)
+      else if (payload && type === 'session_meta') addMeta(payload)
       else if (payload?.['role'] === 'assistant' && obj(line['metadata'])?.['compaction_output'] === true)
         // The summary for a compaction is logged like an answer, but the person never sees it.
         await addMessage(number, { ...payload, role: 'system' }, 'system', at)

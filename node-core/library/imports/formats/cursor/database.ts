@@ -1,6 +1,7 @@
 /**
  * Imports the Cursor editor's `state.vscdb`. A chat is the row `composerData:<chat>`. It lists its messages, which are the
- * rows `bubbleId:<chat>:<message>`; older versions hold them inline.
+ * rows `bubbleId:<chat>:<message>`. Older versions hold them inline. From format 18, the list is in the rows
+ * `composerConvHeaders:<chat>:<number>`.
  */
 
 import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
@@ -9,7 +10,7 @@ import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { projectAt } from '../message-builders.ts'
 import { toolParts } from '../shared/content-parts.ts'
-import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { brokenRow, databaseFormat, emptyChat } from '../shared/database-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
@@ -23,6 +24,10 @@ export const cursorDatabase: Format = databaseFormat({
   async *read(database, path, context) {
     const rowsAt = database.rowsBy('cursorDiskKV', 'key', 'rowid')
     const valueAt = (key: string) => rowsAt(key).at(-1)?.['value'] ?? undefined
+    const keysUnder = (prefix: string): string[] =>
+      database
+        .all('SELECT DISTINCT key FROM cursorDiskKV WHERE key > ? AND key < ? ORDER BY key', `${prefix}:`, `${prefix};`)
+        .map(({ key }) => String(key))
     const ids: string[] = []
     const parents = new Map<string, string>()
     for (const { key } of database.all("SELECT key FROM cursorDiskKV WHERE key GLOB 'composerData:*'")) {
@@ -40,7 +45,13 @@ export const cursorDatabase: Format = databaseFormat({
       ids.map((id) => ({ id, parent: parents.get(id), ref: path })),
       async function* ({ id }) {
         const chat = obj(jsonIn(valueAt(`composerData:${id}`))) ?? {}
-        const headers = objects(chat['fullConversationHeadersOnly'])
+        const listed = [...objects(chat['fullConversationHeadersOnly'])]
+        for (const key of keysUnder(`composerConvHeaders:${id}`)) {
+          const chunk = arr(jsonIn(valueAt(key)))
+          if (chunk) listed.push(...objects(chunk))
+          else if (valueAt(key) !== undefined) yield brokenRow(path, key)
+        }
+        const headers = [...new Map(listed.map((header) => [header['bubbleId'], header])).values()]
         const bubbles = headers.length > 0 ? [] : objects(chat['conversation'])
         for (const header of headers) {
           const name = str(header['bubbleId']) ?? ''
@@ -50,6 +61,9 @@ export const cursorDatabase: Format = databaseFormat({
           else if (value !== undefined) yield brokenRow(path, `bubbleId:${id}:${name}`)
         }
         const messages = bubbles.map(readBubble).filter(({ parts }) => parts.length > 0)
+        // A new tab is a chat without a name or messages.
+        const isUsed = (): boolean => Boolean(text(chat['name'])) || headers.length + keysUnder(`bubbleId:${id}`).length > 0
+        if (messages.length === 0 && isUsed()) yield emptyChat(path, text(chat['name']) ?? id)
         return separateInjected(
           linearConversation('cursor', messages, {
             key: id,

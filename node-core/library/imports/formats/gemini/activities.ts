@@ -2,11 +2,12 @@
 
 import { hash } from 'node:crypto'
 import type { JsonObject } from '../../../../contract/content.ts'
-import type { ImportReason } from '../../../../contract/library/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { htmlCells } from '../../reading/html.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { arr, copyUnmapped, type Fields, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile } from '../format.ts'
+import { holdsText } from '../shared/unknown.ts'
 import { readCell } from './cells.ts'
 import { canvasTitle, readTitle } from './titles.ts'
 
@@ -58,8 +59,18 @@ export async function* activitiesOf(file: ExportFile, signal: AbortSignal): Asyn
       const record = obj(element.value)
       const activity = record && parseJsonActivity(record)
       if (activity) yield activity
+      const place = record && unknownPlaceIn(record, activity !== undefined)
+      if (place) yield { index: element.index, error: importReason('not-of-export', { place }) }
     }
   }
+}
+
+/** Where a record has words that are not read. Every product's records have a header. */
+function unknownPlaceIn(record: JsonObject, isRead: boolean): string | undefined {
+  if (!isRead) return !record['header'] && !record['products'] && holdsText(record) ? 'header' : undefined
+  return objects(record['safeHtmlItem']).some((item) => !item['html'] && !item['htmlValue'] && holdsText(item))
+    ? 'safeHtmlItem'
+    : undefined
 }
 
 const recordFields = new Set([

@@ -1,5 +1,6 @@
 import type { SourceDescriptor } from '../format.ts'
 import { gemini } from './gemini.ts'
+import { geminiGems } from './gems.ts'
 import { geminiWorkspace } from './workspace.ts'
 
 export const geminiSource: SourceDescriptor = {
@@ -11,5 +12,5 @@ export const geminiSource: SourceDescriptor = {
     page: 'https://takeout.google.com/settings/takeout/custom/my_activity',
   },
   files: { companions: String.raw`(?:gemini_(?:gems|scheduled_actions)_data|archive_browser)\.html` },
-  formats: [gemini, geminiWorkspace],
+  formats: [gemini, geminiWorkspace, geminiGems],
 }

@@ -5,7 +5,7 @@ import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { projectAt } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
-import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { brokenRow, databaseFormat, emptyChat } from '../shared/database-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
@@ -28,12 +28,14 @@ export const goose: Format = databaseFormat({
           else messages.push(await readMessage(fieldsOf(message), content, context))
         }
         const name = text(row['name']) ?? text(row['description'])
+        const title = /^(?:CLI Session|New Chat|New session.*)$/i.test(name ?? '') ? undefined : name
+        if (title && messages.length === 0) yield emptyChat(path, title)
         const created = time(row['created_at'])
         return separateInjected(
           linearConversation('goose', messages, {
             // Ids are a day and a counter, so they repeat between computers.
             key: `${id}/${created}`,
-            title: /^(?:CLI Session|New Chat|New session.*)$/i.test(name ?? '') ? undefined : name,
+            title,
             created,
             updated: time(row['updated_at']),
             model: text(obj(jsonIn(str(row['model_config_json'])))?.['model_name']),

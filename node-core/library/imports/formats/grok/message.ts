@@ -8,6 +8,7 @@ import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
 import { takeCitations } from '../shared/cited.ts'
+import { unknownParts } from '../shared/unknown.ts'
 import { speakerOf } from '../speakers.ts'
 
 const responseFields = new Set([
@@ -43,6 +44,7 @@ export async function readResponse(
   put(message, 'time', bsonTime(raw['create_time']))
   put(message, 'model', text(raw['model']))
 
+  if (raw['message'] === undefined && raw['sender'] === undefined) message.parts.push(...unknownParts('response', raw))
   for (const trace of objects(raw['agent_thinking_traces'])) {
     const thought = text(trace['thinking_trace'])
     if (thought)

@@ -5,7 +5,7 @@ import { obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { parsedJson, projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
-import { databaseFormat } from '../shared/database-format.ts'
+import { databaseFormat, emptyChat } from '../shared/database-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
@@ -28,13 +28,15 @@ export const hermes: Format = databaseFormat({
       async function* ({ id, row }) {
         const messages: Message[] = []
         for (const one of withoutCopies(rowsOf(id).map(fieldsOf))) messages.push(await readMessage(one, context))
+        const title = text(row['title'])
+        if (title && messages.every(({ parts }) => parts.length === 0)) yield emptyChat(path, title)
         return separateInjected(
           linearConversation(
             'hermes',
             messages.filter(({ parts }) => parts.length > 0),
             {
               key: id,
-              title: text(row['title']),
+              title,
               created: time(row['started_at']),
               model: text(row['model']),
               project: projectAt(row['cwd']),

@@ -1,9 +1,11 @@
 /** The contents of one version of an LM Studio message: plain content, or the steps of an answer. */
+
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, ident, num, obj, objects, str, text, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { answerParts, parsedJson } from '../message-builders.ts'
+import { unknownParts } from '../shared/unknown.ts'
 
 /** Appends the parts of `raw` to `message`, puts unmapped fields in `extra`, and returns the model name. */
 export async function versionParts(
@@ -15,6 +17,7 @@ export async function versionParts(
   let model: string | undefined
   const others: Json[] = []
   const notes: Json[] = []
+  if (!raw['content'] && !raw['steps']) message.parts.push(...unknownParts('version', raw))
   await readContent(arr(raw['content']) ?? [], message, notes, files, context)
   for (const step of objects(raw['steps'])) {
     if (step['type'] === 'contentBlock') {
@@ -24,7 +27,11 @@ export async function versionParts(
       model = text(info?.['identifier']) ?? text(info?.['indexedModelIdentifier']) ?? model
       const left = unmappedFields(step, contentFields)
       if (left) notes.push(left)
-    } else others.push(step)
+    } else {
+      others.push(step)
+      const kind = str(step['type']) ?? 'step'
+      if (!statusStep.test(kind)) message.parts.push(...unknownParts(kind, step))
+    }
   }
   if (notes.length > 0 || others.length > 0) {
     message.extra = { ...(notes.length > 0 ? { blocks: notes } : {}), ...(others.length > 0 ? { steps: others } : {}) }
@@ -32,6 +39,8 @@ export async function versionParts(
   return model
 }
 
+/** Progress, diagnostics and the passages that a search of the user's files found. */
+const statusStep = /status|debug|confirm|citation/i
 const contentFields = new Set(['type', 'stepIdentifier', 'content', 'defaultShouldIncludeInContext', 'shouldIncludeInContext'])
 const callFields = new Set(['type', 'name', 'parameters', 'arguments'])
 

@@ -1,9 +1,9 @@
 /** Imports `opencode.db`. */
 import { text } from '../fields.ts'
 import type { Format } from '../format.ts'
-import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { brokenRow, databaseFormat, emptyChat } from '../shared/database-format.ts'
 import { withSubagents } from '../shared/subagents.ts'
-import { readSession } from './opencode.ts'
+import { readSession, titleOf } from './opencode.ts'
 import { opencodeLayouts, otherOpencodeTables, sessionReader, sessionRows } from './tables.ts'
 
 export const opencodeDatabase: Format = databaseFormat({
@@ -17,7 +17,10 @@ export const opencodeDatabase: Format = databaseFormat({
       async function* ({ row }) {
         const { session, broken } = load(row)
         for (const id of broken) yield brokenRow(path, id)
-        return await readSession(session, context, true)
+        const conversation = await readSession(session, context, true)
+        const title = titleOf(row)
+        if (title && !conversation) yield emptyChat(path, title)
+        return conversation
       },
       context,
     )

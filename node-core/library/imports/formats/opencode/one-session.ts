@@ -36,7 +36,9 @@ function stateOf(database: Snapshot, id: string): { size: number; changed: numbe
   const [row] = sessionRows(database, ['id', id])
   if (!row) return undefined
   const state = { size: 0, changed: num(row['time_updated']) ?? 0 }
-  for (const table of ['message', 'session_message'].filter((name) => database.tables.get(name)?.includes('time_updated'))) {
+  for (const table of ['message', 'session_message', 'session_part'].filter((name) =>
+    database.tables.get(name)?.includes('time_updated'),
+  )) {
     const [found] = database.all(`SELECT count(*) AS size, max(time_updated) AS changed FROM ${table} WHERE session_id = ?`, id)
     state.size += Number(found?.['size'])
     state.changed = Math.max(state.changed, Number(found?.['changed']))
@@ -63,3 +65,7 @@ export const exportedSession = (path: string, id: string, { finishedOnly = false
     if (finishedOnly && (role ?? type) === 'assistant' && !obj(time)?.['completed']) messages.pop()
     return JSON.stringify({ ...session, messages })
   })
+
+/** Whether only opencode 1 has used this database. Errors: `import-damaged`, `database-locked`. */
+export const isOfVersionOne = (path: string): Promise<boolean> =>
+  reading(path, ({ tables }) => tables.has('session') && !tables.has('session_v2'))

@@ -63,6 +63,10 @@ function splitAtUndo(
   return { raws: split, undone }
 }
 
+/** Undefined until the session is named, which follows its first prompt. */
+export const titleOf = ({ title }: JsonObject): string | undefined =>
+  /^(?:New|Child) session - /.test(text(title) ?? '') ? undefined : text(title)
+
 async function readMessages(
   info: JsonObject,
   all: readonly JsonObject[],
@@ -77,10 +81,9 @@ async function readMessages(
     const message = raw['info'] || raw['parts'] ? await readMessage(raw, context) : await readTypedMessage(raw, context)
     if (message) messages.push(message)
   }
-  const title = text(info['title'])
   const conversation = linearConversation('opencode', messages, {
     key: text(info['id']),
-    title: /^(?:New|Child) session - /.test(title ?? '') ? undefined : title,
+    title: titleOf(info),
     created: time(obj(info['time'])?.['created']),
     updated: time(obj(info['time'])?.['updated']),
     project: projectAt(info['directory'] ?? obj(info['location'])?.['directory']),

@@ -4,15 +4,18 @@
  */
 import type { JsonObject } from '../../../../contract/content.ts'
 import { fieldsOf, jsonIn, type Row, type Snapshot } from '../../reading/database.ts'
-import { num, obj } from '../fields.ts'
+import { num, obj, objects } from '../fields.ts'
 import { hasColumns, type Layout, newerTables } from '../shared/tables.ts'
 
 const parts = { message: ['id', 'session_id', 'time_created', 'data'], part: ['id', 'message_id', 'data'] }
 const typed = { session_message: ['id', 'session_id', 'type', 'seq', 'data'] }
+/** From opencode 2.4, these rows are the start of an answer's content. */
+const typedParts = { session_part: ['message_id', 'ordinal', 'data'] }
 export const opencodeLayouts: readonly Layout[] = [
   { session: ['id'], ...parts },
   { session_v2: ['id'], ...typed },
   { session: ['id'], ...typed },
+  { session_v2: ['id'], ...typed, ...typedParts },
 ]
 /** Queues, settings and logs. `session_share` holds secrets. */
 export const otherOpencodeTables =
@@ -36,6 +39,7 @@ export function sessionReader(database: Snapshot): (row: JsonObject) => { sessio
   const messagesOf = hasColumns(tables, parts) ? rowsBy('message', 'session_id', 'time_created, id') : none
   const partsOf = hasColumns(tables, parts) ? rowsBy('part', 'message_id', 'id') : none
   const typedOf = hasColumns(tables, typed) ? rowsBy('session_message', 'session_id', 'seq') : none
+  const typedPartsOf = hasColumns(tables, typedParts) ? rowsBy('session_part', 'message_id', 'ordinal') : none
   const newer = newerTables(database, opencodeLayouts, otherOpencodeTables)
   const unknown = newer
     .filter(({ name }) => tables.get(name)?.includes('session_id'))
@@ -54,7 +58,17 @@ export function sessionReader(database: Snapshot): (row: JsonObject) => { sessio
     }))
     const current = typedOf(id).flatMap((one) => {
       const data = dataOf(one)
-      return data ? { ...data, type: String(one['type']) } : []
+      if (!data) return []
+      const stored = typedPartsOf(String(one['id'])).flatMap((row) => {
+        const part = obj(jsonIn(row['data']))
+        if (!part) broken.push(`${one['id']} part ${row['ordinal']}`)
+        return part ? { type: String(row['type']), ...part } : []
+      })
+      return {
+        ...data,
+        type: String(one['type']),
+        ...(stored.length > 0 && { content: [...stored, ...objects(data['content'])] }),
+      }
     })
     // opencode 1 also writes some rows to the new table, and may be used again after an upgrade.
     const [upgraded] = tables.has('session_v2') && current.length > 0 ? all('SELECT * FROM session_v2 WHERE id = ?', id) : []

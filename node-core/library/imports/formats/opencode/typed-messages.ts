@@ -35,6 +35,10 @@ async function contentOf(raw: JsonObject, context: FormatContext): Promise<[Role
         else if (part['text'] !== '') parts.push(...(await contentParts(part, context)))
       }
       return ['assistant', parts]
+    case 'idle': {
+      const failure = text(obj(raw['error'])?.['message'])
+      return failure ? ['system', [{ type: 'text', text: failure }]] : undefined
+    }
     case 'shell':
       return ['tool', toolParts('shell', raw['command'], raw['output'])]
     case 'synthetic':

@@ -1,10 +1,12 @@
 /** One message of Open WebUI. */
+
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, type Fields, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, parsedJson, put } from '../message-builders.ts'
+import { unknownParts } from '../shared/unknown.ts'
 import { markUnknownSpeaker, speakerOf } from '../speakers.ts'
 import { detailParts } from './details.ts'
 
@@ -78,7 +80,7 @@ const plain = (written: string): Part[] => (written === '' ? [] : [{ type: 'text
 function phaseParts(phases: readonly JsonObject[], flat = ''): Part[] {
   const parts = phases.flatMap((one): Part[] => {
     const [phase = 'answer', written] = [text(one['phase']), text(one['content'])]
-    if (!written) return []
+    if (!written) return one['phase'] ? [] : unknownParts('content', one)
     // A generated image or video is given by its address.
     if (phase === 'answer' || /^(?:image|video)_gen$/.test(phase)) return plain(written)
     return [/think/i.test(phase) ? { type: 'reasoning', text: written } : { type: 'tool-result', name: phase, text: written }]

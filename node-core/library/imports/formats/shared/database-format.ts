@@ -88,3 +88,10 @@ export const brokenRow = (path: string, id: string): ImportItem => ({
   ref: `${path} ${id}`,
   reason: importReason('not-json'),
 })
+
+/** Reports a listed chat in which no message was found. */
+export const emptyChat = (path: string, name: string): ImportItem => ({
+  type: 'warning',
+  ref: `${path} “${name}”`,
+  reason: importReason('chat-empty'),
+})

@@ -89,3 +89,6 @@ export function noteUnknown(conversation: Conversation | undefined, records: rea
   const shapes = records.filter((record) => holdsText(record)).map((record) => shapeIn(record))
   if (conversation) addUnknown(conversation, { records: shapes.length, shapes })
 }
+
+/** A record of an unknown kind as a part, which the reader shows and no share holds by default. None if it has no words. */
+export const unknownParts = (kind: string, raw: JsonObject): Part[] => (holdsText(raw) ? [{ type: 'unknown', kind, raw }] : [])

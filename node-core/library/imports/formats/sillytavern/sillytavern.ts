@@ -1,4 +1,5 @@
 /** Imports SillyTavern chats: JSON Lines with an optional header. Alternative answers (“swipes”) become branches. */
+
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { arr, obj, text, time } from '../fields.ts'
@@ -8,6 +9,7 @@ import { answerParts } from '../message-builders.ts'
 import { outputText } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { holdsText, unknownMessage } from '../shared/unknown.ts'
 
 export const sillytavern: Format = fileFormat({
   source: 'sillytavern',
@@ -15,8 +17,9 @@ export const sillytavern: Format = fileFormat({
   matches: (head) => shapeOf(head).has('chat_metadata') || (shapeOf(head).has('mes') && shapeOf(head).has('is_user')),
   async *read(file, context) {
     const records = yield* allRecords(file, context.signal)
-    const headers = records.filter((record) => record['mes'] === undefined)
-    const lines = records.filter((record) => record['mes'] !== undefined)
+    const { headers = [], lines = [] } = Object.groupBy(records, (record, at) =>
+      record['mes'] !== undefined || (at > 0 && !record['chat_metadata'] && holdsText(record)) ? 'lines' : 'headers',
+    )
     const messages = lines.map(readLine)
     const created = dateOf(headers[0]?.['create_date']) ?? messages[0]?.time
     const conversation = linearConversation('sillytavern', [...messages], {
@@ -37,6 +40,7 @@ export const sillytavern: Format = fileFormat({
 })
 
 function readLine({ swipes: _, ...line }: JsonObject, at: number): Message {
+  if (line['mes'] === undefined) return buildMessage('system', unknownMessage(line), { id: digestOf([at, line]) })
   const { reasoning, model } = obj(line['extra']) ?? {}
   const thought = text(reasoning)
   const parts = answerParts(outputText(line['mes']))

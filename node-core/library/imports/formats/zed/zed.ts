@@ -9,7 +9,7 @@ import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { projectAt } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
-import { brokenRow, databaseFormat } from '../shared/database-format.ts'
+import { brokenRow, databaseFormat, emptyChat } from '../shared/database-format.ts'
 import { markInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
@@ -40,9 +40,11 @@ export const zed: Format = databaseFormat({
             ...worktrees.flatMap((one) => text(one['worktree_path']) ?? []),
           ]),
         ]
+        const title = text(summary) === 'New Thread' ? undefined : text(summary)
+        if (title && messages.length === 0) yield emptyChat(path, title)
         const conversation = linearConversation('zed', messages, {
           key: id,
-          title: text(summary) === 'New Thread' ? undefined : text(summary),
+          title,
           created: time(created_at ?? obj(thread['initial_project_snapshot'])?.['timestamp'] ?? updated_at),
           updated: time(updated_at),
           model: text(obj(thread['model'])?.['model']),
