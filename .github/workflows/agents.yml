@@ -22,3 +22,6 @@ jobs:
       - run: npm run build
       # Each program runs in a network namespace, which needs root.
       - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/system/agent-steps.test.ts
+      # opencode 2 has the same command as opencode 1.
+      - run: npm uninstall --global opencode-ai && npm install --global @opencode/cli
+      - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:soak tests/system/agent-opencode.test.ts

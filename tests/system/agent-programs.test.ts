@@ -120,8 +120,11 @@ it.for([
     const post = await vi.waitUntil(async () => (await bo.call('feed.list', {})).items[0], longPoll)
 
     await bo.machine.done(['setup', second, '--yes'])
+    // opencode's database tells its version.
+    if (second === 'opencode') await runAgent(bo, second, '', 'session', 'list')
     const session = (await bo.machine.done(['continue', post.id, '--in', second, '--json'])).json()
-    if (second === 'opencode') await runAgent(bo, second, '', 'import', session.path)
+    if (second === 'opencode')
+      await runAgent(bo, second, '', ...(session.command.includes('session import') ? ['session'] : []), 'import', session.path)
     const resume = [
       { 'codex': 'resume', 'opencode': '--session', 'claude-code': '--resume' }[second],
       session.id,

@@ -1,7 +1,10 @@
 /** Writes history as a new session file of an agent program. It starts nothing and never replaces a file. */
+import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Continuation, ContinuingProgram } from '../../contract/api/library/agents.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import { loadOpencodeReader } from '../../library/imports/index.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import { changeFolder, inSequence, shellWord } from '../../util/shell.ts'
 import type { AgentHost } from '../host.ts'
@@ -80,16 +83,45 @@ const claudeCode: Writer = ({ turns }, { host, folder, now, random }) => {
   }
 }
 
+/** opencode orders by id, which starts with the low 48 bits of the time × 4096 plus a counter. */
+const opencodeId = (prefix: string, time: number, random: RandomBytes): string =>
+  `${prefix}_${BigInt.asUintN(48, BigInt(time) * 4096n)
+    .toString(16)
+    .padStart(12, '0')}${hex(random, 7)}`
+const tokens = { input: 0, output: 0, reasoning: 0, cache: { read: 0, write: 0 } }
+
 /** opencode keeps sessions in its own database, so it gets a file to import. */
+function opencodeFile(id: string, session: object, importCommand: string, host: AgentHost): Session {
+  const path = join(host.agentFolders.opencodeData, 'vivim', `${id}.json`)
+  const resume = [`${importCommand} ${shellWord(path, host.platform)}`, `opencode --session ${id}`]
+  return { id, path, content: JSON.stringify(session), resume }
+}
+
 const opencode: Writer = ({ turns, title }, { host, folder, now, random }) => {
-  /** opencode orders by id, which starts with the low 48 bits of the time × 4096 plus a counter. */
-  const idAt = (prefix: string, time: number): string =>
-    `${prefix}_${BigInt.asUintN(48, BigInt(time) * 4096n)
-      .toString(16)
-      .padStart(12, '0')}${hex(random, 7)}`
+  const id = opencodeId('ses', now, random)
+  const messages = turns.map(({ role, text }, at) => {
+    const created = now - turns.length + at
+    const message = { id: opencodeId('msg', created, random), type: role }
+    if (role === 'user') return { ...message, time: { created }, text }
+    const answer = { agent: 'build', model: { providerID: 'vivim', id: 'earlier' }, finish: 'stop' }
+    return { ...message, ...answer, time: { created, completed: created }, content: [{ type: 'text', text }] }
+  })
+  const info = {
+    id,
+    projectID: 'global',
+    location: { directory: folder },
+    title: title || 'Continued conversation',
+    cost: 0,
+    tokens,
+    time: { created: now, updated: now },
+  }
+  return opencodeFile(id, { info, messages }, 'opencode session import', host)
+}
+
+const opencodeOne: Writer = ({ turns, title }, { host, folder, now, random }) => {
+  const idAt = (prefix: string, time: number): string => opencodeId(prefix, time, random)
   const sessionID = idAt('ses', now)
   const model = { providerID: 'vivim', modelID: 'earlier' }
-  const tokens = { input: 0, output: 0, reasoning: 0, cache: { read: 0, write: 0 } }
   let parentID = ''
   const messages = turns.map(({ role, text }, at) => {
     const created = now - turns.length + at
@@ -122,15 +154,22 @@ const opencode: Writer = ({ turns, title }, { host, folder, now, random }) => {
     version: host.version,
     time: { created: now, updated: now },
   }
-  const path = join(host.agentFolders.opencodeData, 'vivim', `${sessionID}.json`)
-  const resume = [`opencode import ${shellWord(path, host.platform)}`, `opencode --session ${sessionID}`]
-  return { id: sessionID, path, content: JSON.stringify({ info, messages }), resume }
+  return opencodeFile(sessionID, { info, messages }, 'opencode import', host)
+}
+
+/** Both versions have the same command, so their database tells them apart. Without one, it is the default download, version 2. */
+async function usesOpencodeOne({ agentFolders }: AgentHost): Promise<boolean> {
+  const path = join(agentFolders.opencodeData, 'opencode.db')
+  if (!existsSync(path)) return false
+  const { isOfVersionOne } = await loadOpencodeReader()
+  return (await isOfVersionOne(path).catch(ignoreErrors('import-damaged', 'database-locked'))) ?? false
 }
 
 const writers: Readonly<Record<ContinuingProgram, Writer>> = { codex, opencode, 'claude-code': claudeCode }
 
 export async function writeSession(program: ContinuingProgram, history: Continuation, deps: SessionDeps) {
-  const { id, path, content, resume } = writers[program](history, deps)
+  const write = program === 'opencode' && (await usesOpencodeOne(deps.host)) ? opencodeOne : writers[program]
+  const { id, path, content, resume } = write(history, deps)
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
   await writeFile(path, content, { flag: 'wx', mode: 0o600 })
   const command = inSequence([changeFolder(deps.folder, deps.host.platform), ...resume], deps.host.platform)

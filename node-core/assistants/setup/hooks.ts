@@ -12,13 +12,16 @@ import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
 /** The program's own limit, for a command that does not even start. The hook gives up earlier. */
 const TIMEOUT_MS = 10_000
 
-/** opencode has no command hooks. It builds the system prompt for every request, so the brief is kept until a compaction. */
+/**
+ * opencode has no command hooks. It builds the system prompt for every request, so the brief is kept until a compaction.
+ * Version 2 calls `setup`, and version 1 calls `server` from 1.18.29 on.
+ */
 const opencodePlugin = (line: readonly string[]): string => `// ${OWN_FILE_MARK}
 import { execFile } from 'node:child_process'
 
 const [command, ...args] = ${JSON.stringify(line)}
 
-export const VivimRecall = async ({ directory }) => {
+function briefsIn(directory) {
   const briefs = new Map()
   const recall = (session, source) =>
     new Promise((resolve) => {
@@ -27,16 +30,34 @@ export const VivimRecall = async ({ directory }) => {
       child.stdin.end(JSON.stringify({ cwd: directory, session_id: session, source }))
     }).catch(() => '')
   return {
-    async event({ event: { type, properties } }) {
-      if (type === 'session.compacted') briefs.set(properties.sessionID, recall(properties.sessionID, 'compact'))
-    },
-    async 'experimental.chat.system.transform'({ sessionID }, { system }) {
-      if (!briefs.has(sessionID)) briefs.set(sessionID, recall(sessionID, 'startup'))
-      const brief = await briefs.get(sessionID)
-      // Some providers refuse a second system message.
-      if (brief) system[0] = [system[0], brief].join('\\n\\n')
-    },
+    renew: (session) => void briefs.set(session, recall(session, 'compact')),
+    of: (session) => briefs.get(session) ?? briefs.set(session, recall(session, 'startup')).get(session),
   }
+}
+
+// Some providers refuse a second system message, so the brief joins the first.
+export default {
+  id: 'vivim-recall',
+  async setup({ location, session }) {
+    const briefs = briefsIn(location.directory)
+    await session.hook('compaction', ({ sessionID }) => briefs.renew(sessionID))
+    await session.hook('context', async ({ sessionID, system }) => {
+      const brief = await briefs.of(sessionID)
+      if (brief) system[0] = { type: 'text', ...system[0], text: [system[0]?.text, brief].join('\\n\\n') }
+    })
+  },
+  async server({ directory }) {
+    const briefs = briefsIn(directory)
+    return {
+      async event({ event: { type, properties } }) {
+        if (type === 'session.compacted') briefs.renew(properties.sessionID)
+      },
+      async 'experimental.chat.system.transform'({ sessionID }, { system }) {
+        const brief = await briefs.of(sessionID)
+        if (brief) system[0] = [system[0], brief].join('\\n\\n')
+      },
+    }
+  },
 }
 `
 
