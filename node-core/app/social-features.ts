@@ -209,11 +209,13 @@ export const socialFeatures = networkFeatures
     },
   })
   .add('moderation', {
-    hosted: ['reports.create', 'reports.list', 'reports.resolve'],
-    async create(context, { delivery, notifications, people, profiles, sharing, feed, timeline: { posts } }) {
+    hosted: ['reports.create', 'reports.list', 'reports.resolve', 'circle-moderation'],
+    async create(context, { circles, delivery, notifications, people, profiles, sharing, feed, timeline: { posts } }) {
       const { createReports } = await import('../social/moderation/reports.ts')
-      return createReports({
+      const { circleModerationHandlers } = await import('../social/moderation/circle-moderation.ts')
+      const deps = {
         context,
+        circles,
         delivery,
         notifications,
         people,
@@ -221,7 +223,9 @@ export const socialFeatures = networkFeatures
         sharing,
         feed,
         posts,
-      })
+      }
+      const reports = createReports(deps)
+      return { ...reports, handlers: { ...reports.handlers, ...circleModerationHandlers(deps) } }
     },
   })
   .add('socialSearch', {

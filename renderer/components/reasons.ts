@@ -19,6 +19,7 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'The call is not active.': 'reason.call-ended',
   'The call was already answered or has ended.': 'reason.call-ended',
   'You are a viewer in this circle, so you can only read.': 'places.post.viewer',
+  'That person runs this node, so nobody here can take the report. You can block them.': 'moderation.report.is-operator',
   'That is your own account.': 'reason.yourself',
   'You cannot follow yourself.': 'reason.yourself',
   'You cannot call yourself.': 'reason.yourself',

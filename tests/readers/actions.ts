@@ -46,6 +46,7 @@ export const protectiveWithoutStep: Record<string, string[]> = {
     ...['invites.revoke', 'reports.take-down', 'delta-chat.remove', 'delta-chat.revoke-device', 'delta-chat.revoke-phone'],
     ...['web-links.check', 'connectors.turn-off'],
   ],
+  'tests/social/circle-removals.test.ts covers it': ['circle-moderation.remove'],
   'It concerns what an upload token has brought, and this world has no such token': ['uploads.allow', 'uploads.undo'],
   'An anonymous post has no author to decide, and the simulator’s `anonymous` schedules cover it': ['anonymous-posts.delete'],
 }

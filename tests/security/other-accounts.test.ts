@@ -34,7 +34,7 @@ type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
   `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
-  minQuestions maxQuestions lastBefore folded timeZone wait search filters keepsPrivate
+  minQuestions maxQuestions lastBefore folded timeZone wait search filters keepsPrivate report
   restore backupKey lacks marker remote assistants
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
   headings add newMessages accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
@@ -397,6 +397,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
 
   const special: Record<string, Record<string, unknown>> = {
     'chats.send': { chat, text: 'taken' },
+    'circle-moderation.options': { circle, person: third },
+    'circle-moderation.dismiss': { circle, report: share },
     'uploads.allow': { token: uploader, assistants: true },
     'uploads.undo': { token: uploader },
     'uploads.changes': { token: uploader, since: 0 },

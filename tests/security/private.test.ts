@@ -48,6 +48,7 @@ const counts = async () => ({
   topics: await answer('feed.topics', { circle }),
   exported: await answer('export.count-circle', { circle }),
   atStake: await answer('feed.count-posts', { circle }),
+  removals: await answer('circle-moderation.list', { circle }),
   shares: await answer('shares.of-circle', { circle }),
   unread: (await answer('notifications.list')).unread,
 })
@@ -86,6 +87,9 @@ beforeAll(async () => {
   for (const { id } of (await ada.call('conversations.units', { conversation })).items)
     await ada.call('stars.add', { target: id })
   await ada.call('positions.set', { conversation, index: 1 })
+  const { id: removed } = await bo.call('feed.reply', { id: post, text: 'A rude remark' })
+  await settled(bo, ada)
+  await ada.call('circle-moderation.remove', { circle, id: removed, reason: 'Rude about the walrus' })
   await settled(bo, ada)
   change = await makePrivate(hidden.project)
 })

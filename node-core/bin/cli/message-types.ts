@@ -19,6 +19,8 @@ const words = new Map(
     circle: 'change to a circle',
     'circle.invite': 'circle invitation',
     'circle.removed': 'removal from a circle',
+    'circle.post-removing': 'removal of a post',
+    'circle.report': 'report',
     'circle.key': 'circle key',
     'circle.key-wanted': 'request for a circle key',
     'circle.anonymous-post': 'anonymous post',

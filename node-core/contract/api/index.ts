@@ -47,6 +47,7 @@ import { activities } from './social/activities.ts'
 import { anonymousPosts } from './social/anonymous-posts.ts'
 import { calls } from './social/calls.ts'
 import { chats } from './social/chats.ts'
+import { circleModeration } from './social/circle-moderation.ts'
 import { circles } from './social/circles.ts'
 import { consents } from './social/consents.ts'
 import { delivery, inviteLinks } from './social/delivery.ts'
@@ -134,6 +135,7 @@ export const api = {
   ...push,
   ...people,
   ...reports,
+  ...circleModeration,
   ...presence,
   ...calls,
   ...feed,

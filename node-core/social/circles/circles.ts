@@ -21,6 +21,7 @@ import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
 import { createPins } from './pins.ts'
+import { createRemovals } from './removals/removals.ts'
 import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
 import {
@@ -62,10 +63,14 @@ export function createCircles(
   deps.anonymousRoute.onRequest(issuer.accept)
   receiveAnonymous(context, deps, joining)
 
-  const rosterFor = (account: Did, circle: StoredCircle): Promise<Roster> =>
+  const pins = createPins(context, deps, joining)
+  const { task: confirming, ...removals } = createRemovals(context, { ...deps, ...pins }, joining, changed)
+
+  const rosterFor = async (account: Did, circle: StoredCircle): Promise<Roster> =>
     rosterOf(context.records(account), account, circle, {
       hold: membership.holdOn(account, circle.id),
       now: context.clock.now(),
+      removals: await removals.removals(account),
     })
 
   const reading: Pick<Circles, 'epochKey' | 'roster' | 'rosters'> = {
@@ -86,6 +91,7 @@ export function createCircles(
 
   const feature: ReturnType<typeof createCircles> = {
     tasks: [
+      confirming,
       repeatStricterChanges(context, deps, owner, changed),
       createHomeTask(context, {
         name: 'rotating circle keys and credentials',
@@ -104,7 +110,8 @@ export function createCircles(
       ...anonymousHandlers(context, deps, issuer),
     },
     ...createLinks(context, deps, owner, changed),
-    ...createPins(context, deps, joining),
+    ...pins,
+    ...removals,
     async awaitedPosts(account, id) {
       const expected = await context.records(account).get(expectedPosts, id)
       if (!expected || context.clock.now() > expected.time + AWAIT_POSTS_MS) return 0

@@ -155,6 +155,7 @@ export function circleHandlers(
       members,
       waiting,
       openLinks,
+      ...('members' in found && found.members.some(({ state }) => state === 'removed') && { hasFormerMembers: true }),
     }
   }
 

@@ -11,6 +11,7 @@ import { rememberNames } from '../people/index.ts'
 import type { AskForKey } from './catch-up.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
 import { circleCards, circleInvite, circleRemoved, circleUpdate, DELETED_VERSION } from './messages.ts'
+import { notifyOfRole } from './notices.ts'
 import type { Offers } from './offers.ts'
 import { takePins } from './pins.ts'
 import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
@@ -28,6 +29,7 @@ import {
   type Invitation,
   invitations,
   isParticipant,
+  putAsMember,
   putReductions,
 } from './store.ts'
 
@@ -122,11 +124,12 @@ export function receiveFromOwners(
       const own = findMember(circle, account)
       if (!known && own?.state === 'active' && own.version <= ((await batch.get(invitations, id))?.version ?? 0)) return undefined
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
-      batch.put(circles, id, circle)
+      putAsMember(batch, account, known, circle, context.clock.now())
       batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
       if (posts) batch.put(expectedPosts, id, { posts, time: context.clock.now() })
       return circle
     }
+    const before = await records.get(circles, id)
     const stored = await storeMembership(
       () => records.update(store),
       async () => {
@@ -134,6 +137,7 @@ export function receiveFromOwners(
           await changed(account)
       },
     )
+    await notifyOfRole(notifications, account, before, stored)
     if (stored && pins) await takePins(context, delivery, account, pins).catch(ignoreErrors('proof-invalid', 'forbidden'))
     if (stored && !complete && !hasCurrentKey(stored)) await askForList(account, id, stored.epoch.id, from)
     if (!stored || !isParticipant(stored, account)) return false
@@ -151,7 +155,7 @@ export function receiveFromOwners(
     const circle = await context.records(account).get(circles, id)
     await notifications.retractAll(account, id)
     const kind = body.version === DELETED_VERSION ? 'circle-deleted' : 'circle-removed'
-    if (circle) await notifications.notify(account, { kind, from, subject: id, text: circle.settings.name })
+    if (circle) await notifications.notify(account, { kind, from: body.by ?? from, subject: id, text: circle.settings.name })
     await joining.discard(account, id)
     await forget(account, id)
   })

@@ -30,11 +30,16 @@ export const invitationBody = z.object({
 export const circleInvite = defineMessage('circle.invite', 'person', invitationBody, fromOwner)
 /** The `version` of a `circle.removed` that says that the circle was deleted. */
 export const DELETED_VERSION = Number.MAX_SAFE_INTEGER
-/** From a circle's owner: the recipient is no longer a member. @since 0.1.0 */
-export const circleRemoved = defineMessage('circle.removed', control.members, z.object({ nonce: circleId, version: count }), {
-  ...fromOwner,
-  allowance: 'protective',
-})
+/** From a circle's owner: the recipient is no longer a member. `by` names the moderator who removed them. @since 0.1.0 */
+export const circleRemoved = defineMessage(
+  'circle.removed',
+  control.members,
+  z.object({ nonce: circleId, version: count, by: did.optional() }),
+  {
+    ...fromOwner,
+    allowance: 'protective',
+  },
+)
 /** From a circle's owner: its settings and current key, with all members or only the changed ones. A new member also gets the pins, and how many posts to expect. @since 0.1.0 */
 export const circleUpdate = defineMessage(
   'circle.update',

@@ -19,7 +19,7 @@ import {
   circleUpdate,
   rosterStatement,
 } from './messages.ts'
-import { notifyOfAnswer } from './notices.ts'
+import { notifyOfAnswer, notifyOfRemoval } from './notices.ts'
 import { signedPins } from './pins.ts'
 import { openLinksOf } from './roster.ts'
 import {
@@ -56,6 +56,10 @@ const othersIn = (circle: StoredCircle): Member[] =>
   [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => id !== circle.owner)
 const rotationTime = (circle: StoredCircle): number =>
   hasCurrentKey(circle) && !circle.unannounced ? circle.epoch.created + circle.settings.rotateDays * DAY : 0
+
+const withoutAuthor = ({ by: _, ...member }: Member): Member => member
+const withAuthor = (member: Member, owner: Did, from: string, { action }: Command): Member =>
+  from !== owner && isDid(from) && (action === 'remove' || action === 'assign') ? { ...member, by: from } : withoutAuthor(member)
 
 export interface Owner {
   /** Stores the circle under a new key, and sends all of it to the members. */
@@ -124,7 +128,8 @@ export function createOwner(
       epoch,
       key: stored.key,
       signed: stored.signed,
-      members: only ? [only] : members,
+      // Naming who removed each former member would not leave room for the largest circle in one message.
+      members: (only ? [only] : members).map((one) => (one.state === 'removed' ? withoutAuthor(one) : one)),
       complete: !only,
       ...forNewMember,
     }
@@ -181,11 +186,11 @@ export function createOwner(
     }
     const circle = await withNewEpoch(batch, merged, member)
     batch.put(circles, circle.id, circle)
-    const { id, state, version } = member
+    const { id, state, version, by } = member
     const readers = othersIn(circle)
     const others = readers.filter((other) => other.id !== id)
     if (state === 'invited') sendInvitation(batch, circle, member)
-    if (state === 'removed') delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version }, [id])
+    if (state === 'removed') delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version, by }, [id])
     else await sendCards(batch, circle, [member], others)
     await sendUpdate(batch, circle, others, { only: member })
     if (idsOf(readers).includes(id)) await sendWhole(batch, circle, member)
@@ -199,7 +204,13 @@ export function createOwner(
     const member = findMember(circle, who)
     if (!member || member.state === 'invited') throw new VivimError('not-found')
     if (member.state === 'removed')
-      return void delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version: member.version }, [who])
+      return void delivery.send(
+        batch,
+        circle.owner,
+        circleRemoved,
+        { nonce: circle.nonce, version: member.version, by: member.by },
+        [who],
+      )
     await sendWhole(batch, circle, member)
   }
 
@@ -215,12 +226,13 @@ export function createOwner(
       if (card) await delivery.learn(account, card)
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
       if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
-      if (member) await saveMember(batch, circle, member)
+      if (member) await saveMember(batch, circle, withAuthor(member, account, from, command))
       // A member who accepts again may have lost the circle.
       else if (command.action === 'accept') await refresh(batch, circle, from)
       return circle
     })
     await notifyOfAnswer(notifications, before, from, command)
+    await notifyOfRemoval({ notifications, people }, before, from, command)
     delivery.unpark(account, circleScope(id))
     await changed(account, { isJoin: command.action === 'invite' || command.action === 'accept' })
   }

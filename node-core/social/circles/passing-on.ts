@@ -10,6 +10,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { circleCommand, circleRemoved, joinStatement, rosterStatement, type SignedEpoch } from './messages.ts'
+import { notifyOfRole } from './notices.ts'
 import type { Offers } from './offers.ts'
 import { activeMembers, can, findMember, invitedReaders, type StoredCircle, withLostRoster, withNewerRoster } from './rules.ts'
 import {
@@ -28,6 +29,7 @@ import {
   joinedCircle,
   joinProofs,
   keyHash,
+  putAsMember,
   putReductions,
   registersHash,
 } from './store.ts'
@@ -110,10 +112,11 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
       if (!known && !(isMember && (await hasJoined(batch, account, received, joined)))) return false
       if (!hadKey) batch.put(epochKeys, epochName(id, epoch.id), { circle: id, key, signed })
       if (!isMember) return true
-      if (!known) batch.put(circles, id, received)
+      if (!known) putAsMember(batch, account, known, received, clock.now())
       else if (owner !== account) {
         const completes = epoch.id === known.epoch.id && !hasCurrentKey(known)
-        if (epoch.number > known.epoch.number || completes) batch.put(circles, id, withNewerRoster(known, received))
+        if (epoch.number > known.epoch.number || completes)
+          putAsMember(batch, account, known, withNewerRoster(known, received), clock.now())
       } else if (!hadKey) {
         const merged = withLostRoster(known, received)
         // Two lists with one number: no key fits both, so the next rotation sends everyone the merged list.
@@ -132,8 +135,10 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
       if (await records(account).update((batch) => putReductions(batch, id, { epoch: epoch.id, key }, merge)))
         await changed(account)
     }
+    const before = await records(account).get(circles, id)
     const isTaken = await storeMembership(() => records(account).update(store), storeRemovals)
     if (!isTaken) return received && from === owner ? await offerAgain(account, received) : undefined
+    await notifyOfRole(deps.notifications, account, before, await records(account).get(circles, id))
     await offers.delete(account, id)
     delivery.unpark(account, circleScope(id))
     await changed(account)

@@ -4,8 +4,9 @@ import type { RecordReader } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Membership } from '../membership/index.ts'
 import { phoneMembersOf } from './phone-members.ts'
+import { type Removals, removalKey } from './removals/removal.ts'
 import { activeMembers, can, findMember, invitedReaders, type Member, type OpenLink, type StoredCircle } from './rules.ts'
-import { hasCurrentKey, postGrants } from './store.ts'
+import { hasCurrentKey, joinTimes, postGrants } from './store.ts'
 import type { Roster } from './types.ts'
 import { waitingIn } from './waiting.ts'
 
@@ -36,7 +37,7 @@ export async function rosterOf(
   records: RecordReader,
   account: Did,
   circle: StoredCircle,
-  { hold, now }: { hold: ReturnType<Membership['holdOn']>; now: number },
+  { hold, now, removals }: { hold: ReturnType<Membership['holdOn']>; now: number; removals: Removals },
 ): Promise<Roster> {
   const grants = new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value]))
   const waiting = await waitingIn(records, circle)
@@ -58,6 +59,8 @@ export async function rosterOf(
     unconfirmed: new Set([...invited, ...removing]),
     isConfirmed: can(findMember(circle, account), 'view'),
     grants,
+    joined: (await records.get(joinTimes, circle.id)) ?? 0,
+    isRemoved: (id) => removals.get(removalKey(circle.id, id))?.state === 'confirmed',
     mayPassOn: hasCurrentKey(circle) && hold !== 'restored',
     epoch: hasCurrentKey(circle) ? circle.epoch.id : undefined,
   }

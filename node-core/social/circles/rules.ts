@@ -25,6 +25,8 @@ export const member = z.object({
   since: count,
   /** The epoch in which `state` began. Release 0.2.0 omits it. Its invitations start no epoch, so their `since` means nothing. */
   began: count.optional(),
+  /** The admin or moderator who asked for the latest removal or change of role. It only names them in notifications. */
+  by: did.optional(),
 })
 export type Member = z.output<typeof member>
 

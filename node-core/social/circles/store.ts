@@ -154,6 +154,29 @@ export const formerCircles = defineCollection({
   repeated: 'member list',
 })
 
+/** By circle id: when the account last joined. Its posts from an earlier membership do not return with it. */
+export const joinTimes = defineCollection({
+  name: 'circles.join-time',
+  source: 'none',
+  subject: { circle: 'key' },
+  schema: time,
+  merge: highest((joined) => joined),
+  repeated: 'merged',
+})
+
+/** Stores a circle that another node has sent, and notes the time if a new membership of the account begins with it. */
+export function putAsMember(
+  batch: RecordBatch,
+  account: Did,
+  known: StoredCircle | undefined,
+  circle: StoredCircle,
+  now: number,
+): void {
+  batch.put(circles, circle.id, circle)
+  const own = findMember(circle, account)
+  if (own && own.since !== (known && findMember(known, account)?.since)) batch.put(joinTimes, circle.id, now)
+}
+
 /** By the id of a circle that the account deleted: the removal that each person was sent, for those who lose it in a restore. */
 export const deletedCircles = defineCollection({
   name: 'circles.deleted',

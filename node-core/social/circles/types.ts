@@ -3,6 +3,8 @@ import type { Did } from '../../contract/ids.ts'
 import type { CircleRole } from '../../contract/social/policy.ts'
 import type { Contact, Incoming } from '../../network/delivery/index.ts'
 import type { PhoneMember } from './phone-members.ts'
+import type { RemovalRequest } from './removals/messages.ts'
+import type { Removals } from './removals/removal.ts'
 
 /** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */
 export interface AnonymousRoute {
@@ -44,6 +46,10 @@ export interface Roster {
   isConfirmed: boolean
   /** Who may also read the account's own posts from before their `since`, if made from that time on and up to that epoch. */
   grants: ReadonlyMap<string, { from: number; lastEpoch: number }>
+  /** When the account last joined. Zero if it joined with release 0.10.0 or earlier. */
+  joined: number
+  /** Whether the owner has confirmed the removal of this post or reply. */
+  isRemoved(id: string): boolean
   /** Whether the list is good enough for passing on the posts that were made under it. */
   mayPassOn: boolean
   /** The current key's id. Absent while no key belongs to exactly these members. */
@@ -67,10 +73,18 @@ export interface Circles {
   pins(account: Did): Promise<ReadonlyMap<string, readonly string[]>>
   /** `change` runs inside a batch. Errors: `not-found`, `forbidden`, `too-large`. */
   changePins(account: Did, circle: string, change: (posts: readonly string[]) => Promise<string[]>): Promise<void>
+  /** The removals of posts and replies in all circles. The same map is returned until one of them may have changed. */
+  removals(account: Did): Promise<Removals>
+  /** Errors: `not-found`, `forbidden`, `too-many-requests`. */
+  removePost(account: Did, request: Omit<RemovalRequest, 'epoch' | 'time'>): Promise<void>
+  /** The members who can remove `writer` and what they wrote. The account may be among them. */
+  moderatorsOver(account: Did, circle: string, writer: string): Promise<Did[]>
+  /** For a message that depends on roles. Throws `Parked` while this node's list is older than the sender's `epoch`. */
+  parkUntilKnown(account: Did, circle: string, epoch: number): Promise<void>
   /** How many posts a new member should get in all. Zero once they have arrived. */
   awaitedPosts(account: Did, circle: string): Promise<number>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
-  /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
+  /** Calls `listener` after this node changes a circle's members, settings or removals. Not called for changes that sync brings in. */
   onChange(listener: ChangeListener): void
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */
   view(

@@ -15,6 +15,7 @@ export interface FeedServices {
   delivery: Pick<
     Delivery,
     | 'answer'
+    | 'canSign'
     | 'cancel'
     | 'contact'
     | 'isHome'
@@ -33,7 +34,7 @@ export interface FeedServices {
   notifications: Notifications
   reconcile: Reconcile
   people: People
-  circles: Pick<Circles, 'awaitedPosts' | 'changePins' | 'pins' | 'roster'>
+  circles: Pick<Circles, 'awaitedPosts' | 'changePins' | 'onChange' | 'pins' | 'removals' | 'roster'>
   sharing: Sharing
   library: Library
   timeline: Timeline

@@ -30,6 +30,7 @@ import { readersOf } from './readers.ts'
 import { receivedHandlers } from './received.ts'
 import { createRecent } from './recent.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
+import { applyRemovals } from './removed.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, mutedThreads, type ReactionKind } from './responses.ts'
 import { restoredReplies } from './restored-replies.ts'
@@ -69,6 +70,7 @@ export function createFeed(
   const fetchRecent = createRecent(deps, posts)
   reconcileReplies(deps, posts, threads)
   catchUpThreads(deps, posts, threads)
+  const { task: removing, ...removed } = applyRemovals(deps, posts, threads, replies.remove)
   const views = createViews(deps)
   const sharedWith = createSharedWith(deps)
   const circleIndexes = createCircleIndex(deps)
@@ -185,6 +187,7 @@ export function createFeed(
     ofProject: async ({ account, scope }, project, page) =>
       await views.list(account, { ...page, project, circle: project.circle, closed: await closedPosts(scope) }),
     countUnread,
+    ...removed,
     exports: createPostExports(deps, views, posts, circleIndexes, refreshThread),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)
@@ -251,7 +254,7 @@ export function createFeed(
       }
     },
     closeAccount: ({ id }) => circleLibrary.close(id),
-    tasks: [replies.signing],
+    tasks: [removing, replies.signing],
     start: () => tasks.run('sweep', sweep),
     async stop() {
       await Promise.all([tasks.stop(), ...pulls.values()])

@@ -12,5 +12,6 @@ export {
   reshareMessage,
   threadMessage,
 } from './messages.ts'
+export { isClosed } from './rules.ts'
 export { savedCopies, traceSavedPost } from './save.ts'
-export type { Feed } from './types.ts'
+export type { Feed, Written } from './types.ts'

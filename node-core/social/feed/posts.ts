@@ -1,6 +1,6 @@
 /** Decides which posts enter the feed, and removes revoked and expired ones. */
 
-import { withAllowance } from '../../base/allowance.ts'
+import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
 import { erasingTime } from '../../base/clock-check.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -12,12 +12,13 @@ import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
+import { findRemoval } from './find-removal.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
 import { createPositions } from './positions.ts'
 import { removedCopies } from './removed-copies.ts'
 import { correctCopies } from './reply-copies.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
-import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
+import { belongsInLog, hiddenPosts, lists, type TimelineEntry } from './timeline.ts'
 import type { PostListener } from './types.ts'
 
 const STRANGER_MENTIONS_PER_HOUR = 30
@@ -68,10 +69,30 @@ export function createPosts(deps: FeedDeps) {
       : 'hold'
   }
 
+  const hiddenEntry = async (account: Did, id: string): Promise<TimelineEntry | undefined> =>
+    (await records(account).isEmpty(hiddenPosts)) ? undefined : await records(account).get(hiddenPosts, id)
+  /** Also finds a post that has expired or is hidden. */
+  const storedEntry = async (account: Did, id: string): Promise<TimelineEntry | undefined> =>
+    (await timeline.get(account, id)) ?? (await hiddenEntry(account, id))
+  async function forgetHidden(account: Did, id: string): Promise<void> {
+    if (await hiddenEntry(account, id)) await records(account).update((batch) => batch.delete(hiddenPosts, id))
+  }
+  /** Takes a post out of the feed, and keeps it with its thread and files. The caller holds the post's lock. */
+  async function hide(account: Did, entry: TimelineEntry): Promise<void> {
+    const { post } = entry
+    await storeIfRoom(() => records(account).update((batch) => batch.put(hiddenPosts, post.id, entry)))
+    await notifications.retractAll(account, post.id, post.circle?.id)
+    await timeline.remove(account, post)
+  }
+
   const put = (account: Did, post: StoredPost): Promise<boolean> =>
     withPost(account, post.id, async () => {
-      const before = await timeline.get(account, post.id)
+      const before = await storedEntry(account, post.id)
       if (before ? before.post.revision > post.revision : await isStale(account, post)) return false
+      const removal = post.author === account ? undefined : await findRemoval(deps, account, post, post.id)
+      if (removal?.state === 'waiting' && (before?.post ?? post).circle?.id === removal.circle)
+        await hide(account, { at: Math.min(post.published, clock.now()), arrived: clock.now(), ...before, post })
+      if (removal) return false
       const kind = await noticeFor(account, post)
       const verdict = isExpired(post, clock.now()) ? 'drop' : await admission(account, post, kind !== undefined, before)
       if (verdict !== 'store') {
@@ -98,6 +119,7 @@ export function createPosts(deps: FeedDeps) {
         { at: Math.min(post.published, clock.now()), ...arrival, ...before, post, ...(read && { read }) },
         before,
       )
+      if (before) await forgetHidden(account, post.id)
       if (!before || before.post.revision === post.revision)
         for (const listener of listeners) await listener.added(account, post.id)
       // More turns are no news, and leave the notices about the post as they are.
@@ -141,6 +163,7 @@ export function createPosts(deps: FeedDeps) {
     if (post.package) await sharing.releasePackage(account, post.id)
     await positions.forget(account, post.id)
     await timeline.remove(account, post)
+    await forgetHidden(account, post.id)
   }
 
   const reshareAudience = async (account: Did, post: StoredPost): Promise<string[]> =>
@@ -148,7 +171,7 @@ export function createPosts(deps: FeedDeps) {
 
   const remove = (account: Did, { id, author, revision }: { id: string; author: string; revision: number }): Promise<void> =>
     withPost(account, id, async () => {
-      const stored = (await timeline.get(account, id))?.post
+      const stored = (await storedEntry(account, id))?.post
       if (stored && (stored.author !== author || stored.revision > revision)) return
       await removedRevisions.put(account, id, Math.max(revision, (await removedRevisions.get(account, id)) ?? 0))
       if (((await waiting.get(account, author, id))?.revision ?? Infinity) <= revision)
@@ -163,6 +186,10 @@ export function createPosts(deps: FeedDeps) {
 
   return {
     find: timeline.findEntry,
+    storedEntry,
+    hiddenEntry,
+    forgetHidden,
+    hide,
     markRead: (account: Did, id: string, extent: PostExtent | undefined): Promise<void> =>
       withPost(account, id, async () => {
         const before = await timeline.findEntry(account, id)
@@ -239,6 +266,8 @@ export function createPosts(deps: FeedDeps) {
           if (isExpired(post, erasingTime(clock)) && (isHome || !belongsInLog(account, post))) await remove(account, post)
         cursor = rows.at(-1)?.next ?? undefined
       } while (cursor)
+      for (const { value } of isHome ? await records(account).all(hiddenPosts) : [])
+        if (isExpired(value.post, erasingTime(clock))) await remove(account, value.post)
       await timeline.trim(account)
       await positions.sweep(account)
     },

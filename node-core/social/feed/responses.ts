@@ -7,6 +7,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, highest, lastWriter, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import { type FeedItem, replyApproval } from '../../contract/api/social/feed.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
@@ -17,12 +18,16 @@ import { MAX_THREAD_REPLIES, pinnedReply, postRef, type ReplyBody, remoteFacts, 
 
 const response = z.object({
   id: z.string(),
-  /** A removed response stays as a tombstone, so that a late copy cannot bring it back. */
-  kind: z.enum(['reply', 'like', 'reshare', 'outcome', 'removed']),
+  /**
+   * A removed response stays as a tombstone, so that a late copy cannot bring it back. A reply is `hidden` while its removal from
+   * a circle waits for the owner, and has `hiddenBody` in place of `body`.
+   */
+  kind: z.enum(['reply', 'like', 'reshare', 'outcome', 'removed', 'hidden']),
   post: postRef,
   author: z.string(),
   revision: time,
   body: replyBody.optional(),
+  hiddenBody: replyBody.optional(),
   proof: signedBytes.optional(),
   /**
    * Relayed by the post's author without the writer's signature. Null in a thread with a friend on Delta Chat: a computer with
@@ -116,6 +121,15 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     limits: () => ({ items: 50_000, bytes: Infinity }),
   })
 
+  /** The text of own replies that a post's author has deleted. That deletion can overtake the news that a moderator asked for it. */
+  const deletedOwn = createSharedCache<string>(context, {
+    name: 'feed.deleted-own-reply',
+    source: 'none',
+    subject: 'none',
+    time: () => clock.now(),
+    limits: () => ({ items: 200, bytes: Infinity, age: 30 * DAY }),
+  })
+
   async function belongsInLog(account: Did, post: StoredPost, { id, author }: Response): Promise<boolean> {
     if (author === account || isPhoneFriend(author) || (await records(account).get(loggedResponses, id))) return true
     if (!isDid(author) || (await cache.get(account, id))) return false
@@ -161,6 +175,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
 
   return {
     totals,
+    deletedOwn,
     countsOf,
     /** Calls `listener` after a change outside the log, with the post that it concerns if that is known. */
     onCached(listener: (account: number, post: string | undefined) => void): void {

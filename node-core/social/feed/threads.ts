@@ -14,6 +14,7 @@ import { pairScope } from '../reconcile/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { createEarlyUpdates } from './early-updates.ts'
+import { findRemoval } from './find-removal.ts'
 import {
   MAX_THREAD_REPLIES,
   type ReplyBody,
@@ -120,14 +121,22 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if (before?.remote && reply.remote && before.remote.edited > reply.remote.edited) return
     // An unsigned copy never replaces or shadows the writer's own.
     const upgrade = before?.unverified && !reply.unverified
+    const removal = await findRemoval(deps, account, post, reply.id)
+    const isShownAgain = before?.kind === 'hidden' && !removal && before.revision === reply.revision
     if (
       before &&
       !upgrade &&
+      !isShownAgain &&
       (before.post.id !== post.id || before.revision >= reply.revision || (reply.unverified && !before.unverified))
     )
       return
     if (!before && (await responses.count(account, post.id, 'reply')) >= MAX_THREAD_REPLIES)
       throw new VivimError('forbidden', `A thread holds at most ${MAX_THREAD_REPLIES} replies.`)
+    // Members on an earlier release may have got the reply from its writer.
+    const tellMembers = (batch: RecordBatch) =>
+      before ? Promise.resolve() : relay(batch, account, post, account, { deleted: [reply.id] })
+    if (removal?.state === 'confirmed') return await remove(account, post, reply, account, tellMembers)
+    if (removal && reply.author !== account) return await hide(account, post, reply)
     // An unsigned copy may have named another post, whose count changes too.
     if (before && before.post.id !== post.id) await responses.discard(account, reply.id)
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
@@ -146,6 +155,17 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     else if (!reply.unverified) await notifyOfReply(deps, account, post, reply)
   }
 
+  async function retractNotices(account: Did, post: StoredPost, { id, author }: Pick<Response, 'id' | 'author'>): Promise<void> {
+    for (const kind of ['reply', 'mention'] as const)
+      await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
+  }
+
+  /** Keeps a reply out of its thread while its removal from a circle waits for the owner. */
+  async function hide(account: Did, post: StoredPost, { body, ...reply }: StoredReply): Promise<void> {
+    await retractNotices(account, post, reply)
+    await responses.put(account, post, { ...reply, post: refOf(post), kind: 'hidden', hiddenBody: body })
+  }
+
   async function remove(
     account: Did,
     post: StoredPost,
@@ -155,8 +175,9 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   ): Promise<void> {
     const before = await responses.get(account, id)
     if (before && (before.post.id !== post.id || before.kind === 'removed')) return
-    for (const kind of ['reply', 'mention'] as const)
-      await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
+    await retractNotices(account, post, { id, author })
+    if (post.circle && isReply(before) && before.author === account && actor !== account)
+      await responses.deletedOwn.put(account, id, before.body.text)
     const tombstone: Response = {
       id,
       kind: 'removed',
@@ -305,5 +326,5 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
   }
 
-  return { add, apply, applyEarly, deleteBlocked, forgetEarly: early.forget, remove, relay, verified, pull }
+  return { add, apply, applyEarly, deleteBlocked, forgetEarly: early.forget, hide, remove, relay, verified, pull }
 }

@@ -59,6 +59,15 @@ export const loggedPosts: Collection<TimelineEntry> = defineCollection<TimelineE
     return undefined
   },
 })
+/** The posts whose removal from their circle waits for its owner. They are kept apart, so that nothing that reads the feed finds them. */
+export const hiddenPosts = defineCollection({
+  name: 'feed.hidden-post',
+  source: 'post',
+  subject: { post: 'key' },
+  schema: entry,
+  merge: highest(({ post }) => post.revision),
+  deletionWins: true,
+})
 /** A record has only one group, so each list that contains a post gets a small record of its own. */
 const listings = defineCollection({
   name: 'feed.listing',

@@ -2,7 +2,7 @@
 
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import type { ProjectLink } from '../../contract/social/post.ts'
+import type { ProjectLink, StoredPost } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 import type { PostSource } from '../search/index.ts'
 import type { PostExports } from './export-types.ts'
@@ -43,6 +43,17 @@ export interface Decision {
   readonly approvedBy?: string | undefined
 }
 
+/** A post, or a reply under `post`. */
+export interface Written {
+  readonly post: StoredPost
+  readonly circles: readonly string[]
+  readonly writer: string
+  readonly key: string
+  /** The same for all readers, until the text changes. */
+  readonly version: string
+  readonly text: string
+}
+
 export interface Feed {
   readonly searchSources: readonly PostSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
@@ -68,6 +79,10 @@ export interface Feed {
   publicThread(account: Did, id: string): Promise<{ replies: Reply[]; likes: number; reshares: number }>
   /** A stored reply, if its post is stored and has not expired. */
   reply(account: Did, id: string): Promise<(ReplyBody & { author: string }) | undefined>
+  /** A post or a reply that is in the feed. */
+  written(account: Did, id: string): Promise<Written | undefined>
+  /** By id: the account's own posts and replies that were removed from a circle. */
+  ownRemovals(account: Did, circle: string): Promise<ReadonlyMap<string, { post: string; text: string | undefined }>>
   /** A stored post that has not expired. */
   item(account: Did, id: string): Promise<FeedItem | undefined>
   /** The posts in a project's circle that name one of its repositories, newest first. */

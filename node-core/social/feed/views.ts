@@ -11,6 +11,7 @@ import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import { asCard, createCardFields } from './cards.ts'
 import type { FeedDeps } from './deps.ts'
+import { removalView } from './find-removal.ts'
 import { canBeOutcome, isNamedBy } from './outcome.ts'
 import { passagesOf } from './passages.ts'
 import { isEditable, isReply, isShareable, outcomeId, type StoredReply } from './responses.ts'
@@ -125,6 +126,7 @@ export function createViews(deps: FeedDeps) {
     const pins = entries.some(({ post }) => post.circle) ? await deps.circles.pins(account) : undefined
     // One at a time, because each may open a package.
     const cardFields = await Array.fromAsync(entries, ({ post }) => cardFieldsOf(account, post))
+    const removals = await Array.fromAsync(entries, ({ post }) => removalView(deps, account, post))
     return shown.map(({ entry, resharer, quote, verified, last, outcome }, n) => {
       const {
         key: _key,
@@ -150,6 +152,7 @@ export function createViews(deps: FeedDeps) {
       return {
         ...post,
         ...cardFields[n],
+        ...removals[n],
         content: { ...post.content, quote },
         published: Math.min(post.published, entry.at),
         author: personOf(post.author),
@@ -232,6 +235,7 @@ export function createViews(deps: FeedDeps) {
       // Nobody will decide on a reply that never arrived.
       approval: approval === 'pending' && wasRefused ? undefined : approval,
       permissions: remote?.permissions,
+      ...(await removalView(deps, account, { id, author: author.id })),
       delivery,
     }
   }

@@ -28,6 +28,8 @@ export function createLevels({ records }: ContextWith<'records'>): Pick<Notifica
     levels,
     setLevel: (account, group, level) => records(account).update((batch) => batch.put(chosenLevels, group, level)),
     async isWanted(account, { kind, circle, subject }) {
+      // A level is about a circle's posts, not about its members or what its moderators do.
+      if (kind.startsWith('circle-')) return true
       const group = kind === 'message' ? subject : circle?.id
       const level = (group && (await levels(account)).get(group)) || 'all'
       return level === 'all' || (level === 'replies' && addressedKinds.includes(kind))

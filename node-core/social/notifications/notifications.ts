@@ -27,6 +27,9 @@ const ELSEWHERE = 'counted elsewhere'
 /** The feed and the list of chats count these themselves. */
 const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
 
+/** The user must learn that something of theirs was taken away, whoever did it. */
+const passingBlocks = new Set<Notice['kind']>(['takedown', 'circle-post-removed', 'circle-reply-removed', 'circle-removed'])
+
 type Caller = Call<(typeof notifications)['notifications.list']>
 /** The subjects whose notifications a caller may not see. */
 interface Closed {
@@ -155,7 +158,7 @@ export function createNotifications(
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {
-        if (notice.from === account || (notice.kind !== 'takedown' && (await senders.isHidden(account, notice.from)))) return
+        if (notice.from === account || (!passingBlocks.has(notice.kind) && (await senders.isHidden(account, notice.from)))) return
         if (!(await isWanted(account, notice)) || (await stored.get(account, idOf(notice)))) return
         // Starts fetching an unknown sender's profile, while their node is known to be online.
         if (notice.guest === undefined) await senders.person(account, notice.from)

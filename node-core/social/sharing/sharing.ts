@@ -14,6 +14,7 @@ import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createUnchanged } from './content/last-compared.ts'
 import { createApplyRestrictions } from './editing/apply-merge.ts'
 import { shareHandlers } from './editing/handlers.ts'
+import { leaveCircles } from './editing/leave-circles.ts'
 import { listMixedShares } from './editing/mixed-branches.ts'
 import { outdatedShares } from './editing/outdated-by-import.ts'
 import { createRegrouping, endQuote, withQuoteRemoval } from './editing/quotes.ts'
@@ -92,6 +93,7 @@ export function createSharing(
   const applyRestrictions = createApplyRestrictions(deps, stopping.signal)
   const publish = createPublisher(deps, async (account, id) => {
     await applyRestrictions(account, id)
+    if (id) await leaveCircles(deps, account, id)
     await (id ? endQuote(deps, account, id) : regroup(account))
   })
   const own = shareHandlers(deps, publish)
@@ -201,6 +203,12 @@ export function createSharing(
     },
     async removeFromWeb(account, id) {
       await removeFromWeb(deps, account, id)
+      await publish(account)
+    },
+    circlesOf: async (account, id) => (await context.records(account).get(shares, id))?.policy.circles ?? [],
+    async applyRemoval(account, post) {
+      if (post.author !== account) return await receiver.withdraw(account, post.author, post.key, post.revision)
+      await leaveCircles(deps, account, post.id)
       await publish(account)
     },
     async revokeAll(account) {

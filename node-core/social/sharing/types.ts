@@ -47,6 +47,10 @@ export interface Sharing extends PostEvents, Pick<PostReader, 'open'> {
   removeFromWeb(account: Did, id: string): Promise<void>
   /** Call before a conversation is deleted, so that its copies stay within the audience of the post that it was saved from. */
   keepSavedAudiences(call: AccountCall, conversation: ConversationId): Promise<void>
+  /** The circles in an own share's audience. Safe inside a batch. */
+  circlesOf(account: Did, id: string): Promise<string[]>
+  /** For a post whose removal from a circle is confirmed. Withdraws an own one from that circle, and erases a received one. */
+  applyRemoval(account: Did, post: StoredPost): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** Downloads the package of a stored private post in the background, and keeps it. */

@@ -21,6 +21,7 @@ import css from './post.module.css'
 import { Counted, LikeButton, ReshareButton, SaveButton } from './post-buttons.tsx'
 import { PostExcerpt } from './post-excerpt.tsx'
 import { PostMenu } from './post-menu.tsx'
+import { RemovalNote } from './removal-note.tsx'
 import { SeenMark } from './seen-mark.tsx'
 import { ShareButton } from './share-button.tsx'
 import { ShareState } from './share-state.tsx'
@@ -80,6 +81,7 @@ function Attributed({ post, children }: { post: FeedItem; children?: ReactNode }
         </p>
       )}
       <Entry author={author} facts={facts}>
+        <RemovalNote removal={post.removal} />
         {post.quoteAuthor && (
           <p className={css.note}>
             {text('social.quoting', { name: post.quoteAuthor.name })}
@@ -254,7 +256,7 @@ function OwnState({ post }: { post: FeedItem }) {
   const share = useRecentShare(post)
   return (
     <Link href={`/shares/${post.id}`} className={css.action} title={text('social.manage')}>
-      {share ? <ShareState share={share} /> : text('social.manage')}
+      {share && !post.removal ? <ShareState share={share} /> : text('social.manage')}
     </Link>
   )
 }

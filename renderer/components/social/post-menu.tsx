@@ -7,6 +7,7 @@ import {
   ListPlus,
   Pin,
   PinOff,
+  ShieldX,
   SquarePen,
   Trash2,
   Undo2,
@@ -27,6 +28,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import type { Call } from '../../client.ts'
 import { useJoinedCircles } from '../../queries/circles.ts'
+import { useMayRemove } from '../../queries/moderation.ts'
 import { useRead } from '../../queries/social.ts'
 import { useStatus } from '../../queries/status.ts'
 import { useWrite } from '../../queries/write.ts'
@@ -43,6 +45,7 @@ import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
 const AddPart = lazy(() => import('./updates/add-part.tsx'))
 const ReportDialog = lazy(() => import('./report-dialog.tsx'))
+const RemovePostDialog = lazy(() => import('../../screens/circles/remove-post.tsx'))
 
 interface Change {
   action(call: Call): Promise<unknown>
@@ -65,13 +68,15 @@ function Menu({ post }: { post: FeedItem }) {
   const { pathname: path } = location
   const isOpen = path.startsWith('/post/')
   const [enabled, setEnabled] = useState(false)
-  const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report'>()
+  const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report' | 'moderate'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
   const [extended, setExtended] = useState<typeof edited>()
   const isMuted = useRead(feed['feed.thread'], { id, stored: true, limit: 1 }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
   const nodeAddress = useStatus().data?.address
   const mayPin = useJoinedCircles()?.find((circle) => circle.id === post.circle?.id)?.role === 'owner'
+  const mayRemove = useMayRemove(post.circle?.id, author.id, enabled) && !own
+  const leavePage = () => isOpen && location.pathname === path && navigate('/feed', { replace: true })
   const close = (): void => setDialog(undefined)
   const warnOfLinks = useOpenLinksWarning()
   const change = useWrite(async (call, { action }: Change) => await action(call), { confirm: (_, { words }) => words })
@@ -121,7 +126,7 @@ function Menu({ post }: { post: FeedItem }) {
     {
       confirm: (hosts) => warnOfLinks(hosts) ?? (own ? text('posts.revoked') : text('received.removed', { removed: 1 })),
       // The change removes this menu, often before the answer arrives.
-      answered: () => isOpen && location.pathname === path && navigate('/feed', { replace: true }),
+      answered: leavePage,
     },
   )
   function confirmTakeAway(): void {
@@ -175,6 +180,7 @@ function Menu({ post }: { post: FeedItem }) {
       mayAct && own && { name: text('social.shares.revoke'), icon: Undo2, danger: true, act: () => setDialog('revoke') },
       mayAct && isKept && { name: text('received.remove'), icon: Trash2, danger: true, act: () => setDialog('remove') },
       mayAct && !own && { name: text('social.report'), icon: Flag, danger: true, act: () => setDialog('report') },
+      mayAct && mayRemove && { name: text('moderation.remove'), icon: ShieldX, danger: true, act: () => setDialog('moderate') },
     ],
   ]
   return (
@@ -187,6 +193,13 @@ function Menu({ post }: { post: FeedItem }) {
         {edited && <ShareDialog initial={edited.source} share={edited} close={() => setEdited(undefined)} />}
         {extended && <AddPart share={extended} shared={extended.source.items ?? []} close={() => setExtended(undefined)} />}
         {dialog === 'report' && <ReportDialog who={author.id} post={post} close={close} />}
+        {dialog === 'moderate' && post.circle && (
+          <RemovePostDialog
+            target={{ circle: post.circle, id, writer: author, kind: 'post' }}
+            close={close}
+            answered={leavePage}
+          />
+        )}
         {dialog === 'revoke' && (
           <Confirm
             title={text('social.shares.revoke')}
@@ -211,17 +224,23 @@ function Menu({ post }: { post: FeedItem }) {
 export function ReplyMenu({ post, reply }: { post: FeedItem; reply: Reply }) {
   const text = useText()
   const mayAct = useCapability('share')
-  const [isReporting, setReporting] = useState(false)
+  const [dialog, setDialog] = useState<'report' | 'moderate'>()
+  const [enabled, setEnabled] = useState(false)
+  const { id, author: writer } = reply
+  const mayRemove = useMayRemove(post.circle?.id, writer.id, enabled)
   if (reply.own || !mayAct) return null
+  const close = (): void => setDialog(undefined)
+  const actions: MenuItem[] = [{ name: text('social.report'), icon: Flag, danger: true, act: () => setDialog('report') }]
+  if (mayRemove) actions.push({ name: text('moderation.remove'), icon: ShieldX, danger: true, act: () => setDialog('moderate') })
   return (
-    <>
-      <ActionMenu
-        label={text('posts.reply.menu')}
-        groups={[[{ name: text('social.report'), icon: Flag, danger: true, act: () => setReporting(true) }]]}
-      />
+    <span onFocusCapture={() => setEnabled(true)}>
+      <ActionMenu label={text('posts.reply.menu')} groups={[actions]} />
       <Suspense>
-        {isReporting && <ReportDialog who={reply.author.id} post={post} reply={reply} close={() => setReporting(false)} />}
+        {dialog === 'report' && <ReportDialog who={writer.id} post={post} reply={reply} close={close} />}
+        {dialog === 'moderate' && post.circle && (
+          <RemovePostDialog target={{ circle: post.circle, id, writer, kind: 'reply' }} close={close} />
+        )}
       </Suspense>
-    </>
+    </span>
   )
 }

@@ -1,5 +1,6 @@
 import { VenetianMask } from 'lucide-react'
 import { useId } from 'react'
+import { Link } from 'wouter'
 import { anonymousPosts, MAX_ANONYMOUS_LENGTH } from '../../../node-core/contract/api/social/anonymous-posts.ts'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -11,6 +12,7 @@ import { Form } from '../../components/forms/form.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PagedList, Pending } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { usePages, useRead } from '../../queries/social.ts'
 import own from './anonymous-posts.module.css'
 
@@ -63,8 +65,20 @@ export function AnonymousPosts({ circle: { id: circle, anonymous, role, state } 
 function Composer({ circle }: { circle: string }) {
   const text = useText()
   const { data, error } = useRead(anonymousPosts['anonymous-posts.status'], { circle })
+  const isHosted = useIsHostedUser()
   if (!data) return <Pending error={error} />
   const { state, possibleAuthors } = data
+  if (state === 'needs-relay')
+    return (
+      <p className={css.soft}>
+        {text('anonymous.state.needs-relay')}{' '}
+        {isHosted ? (
+          text('moderation.anonymous.operator')
+        ) : (
+          <Link href="/settings/network?show=relays">{text('moderation.anonymous.add')}</Link>
+        )}
+      </p>
+    )
   // The form stays during a change of keys, so that a draft is not lost.
   if (state !== 'ready' && state !== 'waiting') return <p className={css.soft}>{text(`anonymous.state.${state}`)}</p>
   return (

@@ -1,16 +1,18 @@
-import { useState } from 'react'
+import { useId, useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
+import { circleModeration } from '../../../node-core/contract/api/social/circle-moderation.ts'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { assignableRole, circles, DEFAULT_ROTATE_DAYS } from '../../../node-core/contract/api/social/circles.ts'
 import { notificationLevel } from '../../../node-core/contract/api/social/notifications.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
-import { circleVisibility, outranks } from '../../../node-core/contract/social/policy.ts'
+import { circleRoles, circleVisibility, outranks } from '../../../node-core/contract/social/policy.ts'
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorSubject } from '../../components/errors.ts'
+import { Disclosure } from '../../components/forms/disclosure.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../components/forms/fields.tsx'
 import { Form } from '../../components/forms/form.tsx'
 import { More, Rare } from '../../components/more.tsx'
@@ -24,18 +26,21 @@ import { useRead } from '../../queries/social.ts'
 import { useWrite, type Write } from '../../queries/write.ts'
 import own from './circle.module.css'
 import { CirclePosts } from './circle-posts.tsx'
-import { EndingQuestion, MemberQuestion } from './effects.tsx'
+import { EndingQuestion, MemberQuestion, type Role } from './effects.tsx'
 import { ExportButton } from './export.tsx'
 import { InviteButton } from './invite.tsx'
+import { Reports } from './reports.tsx'
 
 const MAX_FACES = 5
 
 type Ending = 'delete' | 'leave'
+type Tab = 'posts' | 'library' | 'members' | 'reports' | 'settings'
 
 export default function CircleScreen({ id: circle }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(circles['circles.get'], { circle })
-  const opensMembers = new URLSearchParams(useSearch()).get('tab') === 'members'
+  const asked = new URLSearchParams(useSearch()).get('tab')
+  const opens = asked === 'members' || asked === 'reports' ? asked : undefined
   const [, navigate] = useLocation()
   // The change removes the circle's page, so its write lives here.
   const end = useWrite((call, ending: Ending) => call(circles[`circles.${ending}`], { circle }), {
@@ -47,7 +52,7 @@ export default function CircleScreen({ id: circle }: { id: string }) {
     <ErrorSubject value="circle">
       <SocialPage back={<BackLink to="/circles" name={text('social.nav.circles')} />}>
         {isShown ? (
-          <CirclePage key={circle + opensMembers} circle={data} opensMembers={opensMembers} end={end} />
+          <CirclePage key={`${circle} ${opens}`} circle={data} opens={opens} end={end} />
         ) : (
           <Pending error={!end.isPending && error} />
         )}
@@ -56,14 +61,17 @@ export default function CircleScreen({ id: circle }: { id: string }) {
   )
 }
 
-function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opensMembers: boolean; end: Write<Ending, unknown> }) {
+function CirclePage({ circle, opens, end }: { circle: CircleDetail; opens: Tab | undefined; end: Write<Ending, unknown> }) {
   const text = useText()
   const [isAsking, setAsking] = useState(false)
   const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
-  const [tab, setTab] = useEntryState<'posts' | 'library' | 'members' | 'settings'>(
-    `tab ${opensMembers}`,
-    members.length > 1 && !opensMembers ? 'posts' : 'members',
-  )
+  const [tab, setTab] = useEntryState<Tab>(`tab ${opens}`, opens ?? (members.length > 1 ? 'posts' : 'members'))
+  const reports = useRead(
+    circleModeration['circle-moderation.list'],
+    { circle: id, limit: 1 },
+    { enabled: circle.state === 'active' },
+  ).data
+  const reportsTab = ['reports', text(can.includes('remove') ? 'moderation.tab' : 'moderation.tab.own'), reports?.open] as const
   const isAlone = members.length === 1
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
@@ -106,6 +114,7 @@ function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opens
           ['posts', text('places.posts')],
           ['library', text('circles.library')],
           ['members', text('places.circle.members'), memberCount],
+          ...(reports?.items.length || tab === 'reports' ? [reportsTab] : []),
           ['settings', text('app.settings')],
         ]}
       />
@@ -114,8 +123,14 @@ function CirclePage({ circle, opensMembers, end }: { circle: CircleDetail; opens
         <>
           <Members circle={circle} />
           {openLinks > 0 && <p className={css.soft}>{text('places.circle.links', { count: openLinks })}</p>}
+          <Disclosure title={text('moderation.roles')}>
+            {circleRoles.map((role) => (
+              <p key={role}>{text(`moderation.role.${role}`)}</p>
+            ))}
+          </Disclosure>
         </>
       )}
+      {tab === 'reports' && <Reports circle={circle} />}
       {tab === 'settings' && (
         <>
           <NotificationChoice circle={circle} />
@@ -161,13 +176,10 @@ function WaitingForOwner({ circle: { state, confirmed, waiting, owner, can } }: 
 }
 
 function Members({ circle: detail }: { circle: CircleDetail }) {
-  const { id: circle, members, waiting, role: ownRole, can } = detail
-  const [asked, setAsked] = useState<{ person: Person; change: 'remove' | 'viewer' }>()
+  const { members, waiting, role: ownRole, can } = detail
+  const [asked, setAsked] = useState<{ person: Person; change: 'remove' | Role }>()
   const isLeaving = (who: string): boolean => waiting.some(({ action, person }) => action === 'remove' && person.id === who)
   const text = useText()
-  const { run, error, pending } = useWrite(circles['circles.set-role'])
-  const assign = (person: Person, role: string) =>
-    role === 'viewer' ? setAsked({ person, change: role }) : run({ circle, who: person.id, role: assignableRole.parse(role) })
   return (
     <More>
       {members.map(({ person, role, state }) => (
@@ -182,8 +194,8 @@ function Members({ circle: detail }: { circle: CircleDetail }) {
               <Select
                 label=""
                 aria-label={text('social.circle.role')}
-                value={pending?.who === person.id ? pending.role : role}
-                onChange={({ target }) => assign(person, target.value)}
+                value={role}
+                onChange={({ target }) => setAsked({ person, change: assignableRole.parse(target.value) })}
                 options={assignableRole.options
                   .filter((one) => outranks(ownRole, one))
                   .map((one) => [one, text(`social.role.${one}`)])}
@@ -199,7 +211,6 @@ function Members({ circle: detail }: { circle: CircleDetail }) {
           )}
         </PersonRow>
       ))}
-      <ErrorNotice error={error} />
       {asked && <MemberQuestion circle={detail} {...asked} close={() => setAsked(undefined)} />}
     </More>
   )
@@ -222,6 +233,7 @@ function NotificationChoice({ circle: { id: circle, notifications } }: { circle:
 }
 
 function CircleSettings({ circle }: { circle: CircleDetail }) {
+  const needs = useId()
   const text = useText()
   return (
     <Form
@@ -249,7 +261,10 @@ function CircleSettings({ circle }: { circle: CircleDetail }) {
         options={circleVisibility.options.map((one) => [one, text(`social.visibility.${one}`)])}
       />
       <Checkbox label={text('social.circle.history')} name="history" defaultChecked={circle.history} />
-      <Checkbox label={text('anonymous.allow')} name="anonymous" defaultChecked={circle.anonymous} />
+      <Checkbox label={text('anonymous.allow')} name="anonymous" defaultChecked={circle.anonymous} aria-describedby={needs} />
+      <p id={needs} className={css.soft}>
+        {text('moderation.anonymous.needs')}
+      </p>
       <More>
         <Rare shown={circle.rotateDays !== DEFAULT_ROTATE_DAYS}>
           <Field

@@ -47,6 +47,7 @@ function InviteDialog({ circle, close }: { circle: CircleDetail; close(): void }
             setInvited(id)
           }}
         />
+        {circle.hasFormerMembers && <p className={css.soft}>{text('moderation.return')}</p>}
         <p role="status">{name && text(isWaiting ? 'places.circle.waiting.invite' : 'places.circle.invite.done', { name })}</p>
       </fieldset>
       <fieldset className={css.group}>

@@ -4,6 +4,17 @@ import type { useText } from '../../app/language/language.tsx'
 export const groupedKinds = ['like', 'reshare', 'follow', 'circle-joined'] as const
 const DAY_MS = 86_400_000
 
+/** By kind: the tab of the circle's page that shows it. */
+const circleTabs = {
+  'circle-report': 'reports',
+  'circle-post-removed': 'reports',
+  'circle-reply-removed': 'reports',
+  'circle-removal-refused': 'reports',
+  'circle-member-removed': 'members',
+  'circle-role': 'members',
+} as const
+const isModeration = (kind: string): kind is keyof typeof circleTabs => kind in circleTabs
+
 export type NoticeGroup = [Notification, ...Notification[]]
 
 /** Merges notifications of one kind and subject that came within a day of the newest. Both orders are by writing, newest first. */
@@ -22,12 +33,14 @@ export function groupNotices(notices: readonly Notification[]): NoticeGroup[] {
 }
 
 export function wordsOf({ kind, from: { name }, circle, posts: count }: Notification, text: ReturnType<typeof useText>): string {
+  if (isModeration(kind)) return text(`moderation.notice.${kind}`, { name, circle: circle?.name ?? '' })
   if (kind !== 'share' || !circle) return text(`social.notice.${kind}`, { name })
   if (!count) return text('circles.notice.one', { name, circle: circle.name })
   return text(count < MAX_NOTIFIED_POSTS ? 'circles.notice.several' : 'circles.notice.many', { count, circle: circle.name })
 }
 
 export function pathOf({ kind, subject, from, reply, circle, posts }: Notification): string {
+  if (isModeration(kind)) return `/circles/${subject}?tab=${circleTabs[kind]}`
   if (circle && posts) return `/circles/${circle.id}`
   if (['circle-joined', 'circle-left', 'circle-declined'].includes(kind) && subject) return `/circles/${subject}`
   if (kind.startsWith('circle')) return '/circles'

@@ -5,6 +5,7 @@ import { consents } from '../../../node-core/contract/api/social/consents.ts'
 import { type Notification, notifications } from '../../../node-core/contract/api/social/notifications.ts'
 import { people, type StrangerRequest } from '../../../node-core/contract/api/social/people.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
+import { circleRoles } from '../../../node-core/contract/social/policy.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -138,8 +139,10 @@ function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread
   const { kind, from, subject } = first
   const grouped = groupedKinds.find((one) => one === kind && rest.length > 0)
   const words = grouped ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length }) : wordsOf(first, text)
+  const role = kind === 'circle-role' && circleRoles.find((one) => one === first.text)
+  const about = role ? { ...first, text: text(`moderation.role.${role}`) } : first
   return (
-    <Notice about={first} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
+    <Notice about={about} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
       {kind === 'follow' &&
         [first, ...rest].map((one) => <FollowBack key={one.id} notice={one} named={rest.length > 0} />).slice(0, 3)}
       {kind === 'circle-invite' && subject && <Invitation circle={subject} />}

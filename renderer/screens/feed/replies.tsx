@@ -12,6 +12,7 @@ import own from '../../components/social/post.module.css'
 import { LikeButton } from '../../components/social/post-buttons.tsx'
 import { Entry } from '../../components/social/post-card.tsx'
 import { ReplyMenu } from '../../components/social/post-menu.tsx'
+import { RemovalNote } from '../../components/social/removal-note.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { replyCount, type Thread } from '../../queries/thread.ts'
@@ -170,6 +171,7 @@ function ReplyCard({
         </p>
       )}
       <Entry author={author} facts={facts}>
+        <RemovalNote removal={reply.removal} />
         {warning && draft === undefined ? <Disclosure title={text('social.warning', { warning })}>{body}</Disclosure> : body}
         {delivery && delivery.state !== 'delivered' && (
           <span className={css.state}>

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { useSearch } from 'wouter'
 import type { NetworkFinding, NetworkStatus } from '../../../node-core/contract/api/network.ts'
 import { network } from '../../../node-core/contract/api/network.ts'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
@@ -37,6 +38,8 @@ type Report = Output<(typeof delivery)['delivery.diagnose']>
 
 const watched = { watch: true }
 
+/** A circle's anonymous posts link here. */
+const useShowsRelays = (): boolean => new URLSearchParams(useSearch()).get('show') === 'relays'
 const hasOwnRelays = ({ relays, listed }: NetworkStatus): boolean => relays.length > 0 || listed
 const usesTor = ({ torOnly, torOnlyAtNextStart }: NetworkStatus): boolean => torOnly || torOnlyAtNextStart
 
@@ -45,6 +48,7 @@ export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, watched)
   const isOperator = useRole().data?.role === 'operator'
+  const showsRelays = useShowsRelays()
   const forLinks = useWebAddressDialog('links')
   const forProfile = useWebAddressDialog('profile')
   const dialog = forLinks.dialog || forProfile.dialog
@@ -71,7 +75,7 @@ export default function NetworkScreen() {
       {status && (
         <Disclosure
           title={text('social.details')}
-          isSet={isOperator && (hasOwnChoices(status) || hasOwnRelays(status) || usesTor(status))}
+          isSet={isOperator && (showsRelays || hasOwnChoices(status) || hasOwnRelays(status) || usesTor(status))}
         >
           {isOperator &&
             status.diagnosis.map(({ code, text: finding, remedy }) => (
@@ -196,10 +200,11 @@ function ServerReport({ ok, checks }: Report) {
 function Advanced({ status }: { status: NetworkStatus }) {
   const text = useText()
   const [report, setReport] = useState<Report>()
+  const showsRelays = useShowsRelays()
   return (
     <div>
       <NetworkChoices />
-      <Disclosure title={text('social.network.relays')} isSet={hasOwnRelays(status)}>
+      <Disclosure title={text('social.network.relays')} isSet={showsRelays || hasOwnRelays(status)}>
         <Form
           keep
           kind="plain"
@@ -213,6 +218,8 @@ function Advanced({ status }: { status: NetworkStatus }) {
         >
           <TextArea
             label={text('social.network.relays.lines')}
+            more={text('moderation.relay.more')}
+            autoFocus={showsRelays}
             name="relays"
             defaultValue={status.relays.map(({ address }) => address).join('\n')}
           />

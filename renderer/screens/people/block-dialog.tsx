@@ -1,4 +1,5 @@
-import { circles } from '../../../node-core/contract/api/social/circles.ts'
+import { useState } from 'react'
+import { type Circle, circles } from '../../../node-core/contract/api/social/circles.ts'
 import { feed, MAX_COUNTED_POSTS } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { takesPrivate } from '../../../node-core/contract/social/actor-kind.ts'
@@ -8,8 +9,11 @@ import type { Call } from '../../client.ts'
 import { errorText, InputError } from '../../components/errors.ts'
 import { Checkbox } from '../../components/forms/fields.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
+import { Notice } from '../../components/notice.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { useRead } from '../../queries/api.ts'
+import { useMayRemove } from '../../queries/moderation.ts'
+import { MemberEffects } from '../circles/effects.tsx'
 
 interface Props {
   person: Person
@@ -19,8 +23,9 @@ interface Props {
   done?(): void
 }
 
-/** Says what a block does, and offers to remove the person from the user's own circles too. */
-export function BlockDialog({ person: { id: who, name }, close, also, done }: Props) {
+/** Says what a block does, and offers to remove the person from the circles in which the user outranks them. */
+export function BlockDialog({ person, close, also, done }: Props) {
+  const { id: who, name } = person
   const text = useText()
   const counts = useRead(feed['feed.count-posts'], { person: who }, { fresh: true })
   const common = useRead(circles['circles.list'], { member: who, limit: 200 })
@@ -52,13 +57,30 @@ export function BlockDialog({ person: { id: who, name }, close, also, done }: Pr
       )}
       <p>{text('social.effects.block.readable')}</p>
       {!(counts.data && common.data) && <Pending error={counts.error ?? common.error} />}
-      {common.data?.items.map(({ id, name: circle, role }) =>
-        role === 'owner' ? (
-          <Checkbox key={id} name="circle" value={id} label={text('social.effects.block.remove', { name, circle })} />
-        ) : (
-          <p key={id}>{text('social.effects.block.circle', { circle })}</p>
-        ),
-      )}
+      {common.data?.items.map((circle) => (
+        <CommonCircle key={circle.id} circle={circle} person={person} />
+      ))}
     </FormDialog>
+  )
+}
+
+function CommonCircle({ circle: { id, name: circle }, person }: { circle: Circle; person: Person }) {
+  const text = useText()
+  const mayRemove = useMayRemove(id, person.id, true)
+  const [isChecked, setChecked] = useState(false)
+  const { data, error } = useRead(circles['circles.get'], { circle: id }, { enabled: isChecked })
+  if (!mayRemove) return <p>{text('social.effects.block.circle', { circle })}</p>
+  return (
+    <>
+      <Checkbox
+        name="circle"
+        value={id}
+        label={text('social.effects.block.remove', { name: person.name, circle })}
+        onChange={({ target }) => setChecked(target.checked)}
+      />
+      {isChecked && (
+        <Notice>{data ? <MemberEffects circle={data} person={person} change="remove" /> : <Pending error={error} />}</Notice>
+      )}
+    </>
   )
 }

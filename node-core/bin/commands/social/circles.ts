@@ -13,6 +13,7 @@ import { findCircle, nameOf, pageLines, pageOptions, printResult, readPages } fr
 import { oneOf, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { anonymousPostCommands } from './anonymous-posts.ts'
+import { circleModerationCommands } from './circle-moderation.ts'
 
 const lineOf = ({ id, name, state, role, memberCount }: Circle): string =>
   `${id}  ${oneLine(name)}  ${state === 'active' ? role : state}, ${pluralize(memberCount, 'member')}`
@@ -157,7 +158,7 @@ export const circleCommands: readonly Command[] = [
     least: 2,
     options: { ...roleOption, ...earlierPostsOption },
     examples: [['circle invite Family bo@example.org --role viewer', 'WHO can also be a DID or an invite link']],
-    more: 'The person gets the member list and every post from now on, even before they accept.',
+    more: 'The person gets the member list and every post from now on, even before they accept. A former member returns without their earlier posts.',
     run: ({ words: [name = '', who = ''], values: { role = 'member', 'earlier-posts': withEarlier }, context }) =>
       withCircle(context, name, async (node, circle, signal) => {
         const earlierPosts = await chooseEarlierPosts(context, node, circle, withEarlier)
@@ -193,7 +194,8 @@ export const circleCommands: readonly Command[] = [
         context,
         { name, who },
         (node, circle, signal) => node.call('circles.remove', { circle, who }, signal),
-        (counts) => `They lose ${pluralize(counts.readable, 'post')}. ${circleLoses(counts, 'theirs')}`,
+        (counts) =>
+          `They lose ${pluralize(counts.readable, 'post')}. ${circleLoses(counts, 'theirs')} Any that you cannot see leave too.`,
       ),
   }),
   command({
@@ -210,6 +212,7 @@ export const circleCommands: readonly Command[] = [
   }),
   pinning('pin'),
   pinning('unpin'),
+  ...circleModerationCommands,
   ...anonymousPostCommands,
   simple('rotate', 'rotate', 'replaces a circle’s key'),
   simple('leave', 'leave', 'leaves a circle or declines an invitation'),

@@ -229,6 +229,7 @@ const report = command({
     forward: { type: 'boolean', summary: 'also tells a Fediverse account’s server, which learns who you are' },
     include: { type: 'boolean', summary: 'shows the text of private posts to the operators' },
   },
+  more: 'To report a circle’s post to its moderators, use “vivim circle report”.',
   examples: [['report spam@example.org --comment Advertising --forward', 'tells your operator and their server']],
   run: ({ values, words: [who = '', ...posts], context }) =>
     printResult(

@@ -48,6 +48,7 @@ const circleDetail = circle
   .extend({
     members: z.array(z.object({ person, role: z.enum(circleRoles), state: z.enum(['invited', 'active']) })),
     notifications: notificationLevel.optional(),
+    hasFormerMembers: z.boolean().optional().describe('Whether anyone has left, declined or been removed.'),
     openLinks: count.describe('Invite links that nobody has used yet.'),
     waiting: z
       .array(z.object({ action: z.enum(['invite', 'assign', 'remove']), person, by: person, role: assignableRole.optional() }))

@@ -15,6 +15,10 @@ export const MAX_PINS = 10
 export const MAX_COUNTED_POSTS = 200
 export const MAX_THREAD_PAGE = 200
 
+const ownRemoval = z
+  .object({ circle: circleId, by: person, reason: z.string() })
+  .describe('For what you wrote yourself: it was removed from this circle.')
+
 export const feedItem = post
   .omit({ key: true })
   .extend({
@@ -44,6 +48,7 @@ export const feedItem = post
     liked: z.boolean(),
     reshared: z.boolean(),
     pinned: z.boolean().optional().describe('Whether its circle’s owner has pinned it.'),
+    removal: ownRemoval.optional(),
     version: z.string().optional().describe('With `cards`: changes whenever this item does.'),
     saved: conversationId.nullable().describe('The copy in your library.'),
   })
@@ -70,6 +75,7 @@ const reply = z
     outcome: z.boolean().optional().describe('True if the post’s author has pinned it as the outcome.'),
     editable: z.boolean().optional().describe('True if you can edit it.'),
     pinnable: z.boolean().optional().describe('True if you can pin it as the outcome.'),
+    removal: ownRemoval.optional(),
     public: z.boolean(),
     likes: count.optional().describe('Complete only for your own replies.'),
     liked: z.boolean().optional(),

@@ -17,6 +17,8 @@ export const supportedHere = [
   'pins',
   /** Takes the deletion of a chat message outside the chat's encryption, which a block does not stop. */
   'chat-delete',
+  /** Takes reports about a circle's posts, and applies and confirms their removal. */
+  'moderation',
 ] as const
 
 /**

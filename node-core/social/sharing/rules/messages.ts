@@ -4,10 +4,10 @@ import { blobId, count, did, time } from '../../../contract/api/fields.ts'
 import { consentRequest } from '../../../contract/api/social/consents.ts'
 import { circleId, consentAnswer, permissions } from '../../../contract/social/policy.ts'
 import { type PackageRef, packageRef, postId, postKey, storedPost } from '../../../contract/social/post.ts'
-import { scopedId } from '../../../crypto/scoped-id.ts'
+import { postIdOf } from '../../../crypto/scoped-id.ts'
 import { control, defineMessage, defineRequest, defineStatement } from '../../../network/delivery/index.ts'
 
-export const postIdOf = (author: string, key: string): string => scopedId('post', author, key)
+export { postIdOf }
 
 /** Everything about one post is a stream, named by the post's id. */
 const byKey = ({ key }: { key: string }, author: string): string => postIdOf(author, key)

@@ -46,6 +46,12 @@ export const termsOf = ({ snapshot, askedPolicy, rule }: StoredShare): string =>
 export const mayShareTo = (roster: Roster, who: string): boolean =>
   rolePermissions[roster.members.get(who)?.role ?? 'viewer'].includes('share')
 
+/** Whether a share is out of a circle for good: it was removed from it, or belongs to an earlier membership of its author. */
+export function hasLeft({ id, created, epochs }: StoredShare, roster: Roster, author: Did): boolean {
+  const isEarlier = created < roster.joined && (epochs[roster.id] ?? Infinity) < (roster.members.get(author)?.since ?? 0)
+  return isEarlier || roster.isRemoved(id)
+}
+
 /** Everyone to whom an author sends a circle's posts. */
 export const readersOf = ({ members, invited }: Roster): string[] => [...members.keys(), ...invited.keys()]
 export const isReader = ({ members, invited }: Roster, who: string): boolean => members.has(who) || invited.has(who)
@@ -120,7 +126,9 @@ export async function accessOf(deps: AccessServices, account: Did, share: Stored
     isOnRestoreHold: isOnHold,
     madeDuringBlockOf,
     progress,
-    rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
+    rosters: rosters.flatMap((roster) =>
+      roster && mayShareTo(roster, account) && !hasLeft(share, roster, account) ? roster : [],
+    ),
     facts: {
       policy: policy.public ? policy : { ...policy, except: [...policy.except, ...madeDuringBlockOf] },
       stage: share.snapshot ? (share.draft ? 'draft' : stage) : 'revoked',
