@@ -15,6 +15,7 @@ export const protectiveSteps: Record<string, Kind> = {
   'people.block': 'block',
   'feed.delete-reply': 'deleteReply',
   'feed.remove-copy': 'removeCopy',
+  'circle-moderation.remove': 'removePost',
   'circles.edit': 'setHistory',
   'circles.delete': 'deleteCircle',
   'circles.leave': 'leave',
@@ -46,7 +47,6 @@ export const protectiveWithoutStep: Record<string, string[]> = {
     ...['invites.revoke', 'reports.take-down', 'delta-chat.remove', 'delta-chat.revoke-device', 'delta-chat.revoke-phone'],
     ...['web-links.check', 'connectors.turn-off'],
   ],
-  'tests/social/circle-removals.test.ts covers it': ['circle-moderation.remove'],
   'It concerns what an upload token has brought, and this world has no such token': ['uploads.allow', 'uploads.undo'],
   'An anonymous post has no author to decide, and the simulator’s `anonymous` schedules cover it': ['anonymous-posts.delete'],
 }
@@ -190,6 +190,8 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
       isCircle(scene, group)
         ? scene.call('circles.leave', { circle: id(group) })
         : scene.call('chats.leave', { chat: id(group) }),
+    removePost: ({ group, post }, { call }) => call('circle-moderation.remove', { circle: id(group), id: id(post) }),
+    removeReply: ({ group, reply }, { call }) => call('circle-moderation.remove', { circle: id(group), id: id(reply) }),
     setRole: ({ group, who, role }, { call }) => call('circles.set-role', { circle: id(group), who: did(who), role }),
     setHistory: ({ group, to }, { call }) => call('circles.edit', { circle: id(group), history: to }),
     rotateKey: ({ group }, { call }) => call('circles.rotate', { circle: id(group) }),

@@ -1,6 +1,6 @@
 /** For each kind, draws a step that a user could take in the model's present state, or nothing. */
 import type { chanceOf } from '../network/simulator/chance.ts'
-import { asShown, awaitsConsent, isPrivate, maySend, readsPost, wasDeleted } from './model.ts'
+import { asShown, awaitsConsent, isPrivate, maySend, readsPost, throughCircle, wasDeleted } from './model.ts'
 import {
   type Audience,
   areApart,
@@ -58,6 +58,13 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
     const pairs = groups.flatMap((group) => othersThan(group.owner).map((who) => ({ group, who })))
     const one = pick(pairs.filter(({ group, who }) => !group.isDirect && fits(group, who)))
     return one && { actor: one.group.owner, group: one.group.id, who: one.who }
+  }
+  /** The owner of a post's circle, if they surely have the post through it, and outrank `writer`. */
+  function moderatorOf(post: Post, writer: Person) {
+    const circle = byId(state.circles, post.audience.circle)
+    const mayRemove = circle?.members[writer] && circle.owner !== writer && !post.audience.public && !post.leftCircle
+    const hasIt = mayRemove && throughCircle(state, post, circle.owner) === MUST && readsPost(state, post, circle.owner) === MUST
+    return hasIt && !post.isInDoubt && { actor: circle.owner, group: circle.id }
   }
   const ofCircle = (circle = pick(state.circles)) => circle && { actor: circle.owner, group: circle.id }
   const pair = (actor = anyone()) => ({ actor, who: pick(othersThan(actor)) })
@@ -226,6 +233,18 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
       follows(step.actor, step.who) &&
       follows(step.who, step.actor) && { ...step, how: pick(['unfollow', 'remove-follower'] as const) },
     removeMember: () => ofMember([...state.circles, ...state.chats], ({ members }, who) => members[who]),
+    removePost() {
+      const post = recent(state.posts.filter((one) => moderatorOf(one, one.author)))
+      const step = post && moderatorOf(post, post.author)
+      return step && { ...step, post: post.id }
+    },
+    removeReply() {
+      const steps = state.replies.map(({ id, post, author, isDeleted, isInDoubt, wasPublic }) => {
+        const step = !isDeleted && !isInDoubt && !wasPublic && moderatorOf(byId(state.posts, post), author)
+        return step && { ...step, reply: id }
+      })
+      return recent(steps.filter(Boolean))
+    },
     addMember: () =>
       ofMember([...state.circles, ...state.chats], ({ members, owner }, who) => !members[who] && follows(who, owner)),
     leave() {

@@ -37,6 +37,7 @@ const FEATURES: Kind[][] = [
   ['block', 'unblock', 'befriend', 'endFollow'],
   ['removeMember', 'leave', 'addMember', 'addMember'],
   ['removeMember', 'addMember', 'setHistory'],
+  ['reply', 'removePost', 'removeReply'],
   ['setRole', 'rotateKey', 'deleteCircle', 'createCircle'],
   ['send', 'editMessage', 'deleteMessage', 'deleteMessage', 'deleteChat'],
   ['goAway', 'goAway'],

@@ -31,6 +31,27 @@ it.each([
       { actor: 'bo', kind: 'deleteReply', reply: 'reply4' },
     ],
   ],
+  [
+    'a removed post and a removed reply stay out after the owner’s restore',
+    [
+      { actor: 'bo', kind: 'share', audience: { circle: 'Friends' } },
+      { actor: 'cy', kind: 'share', audience: { circle: 'Friends' } },
+      { actor: 'bo', kind: 'reply', post: 'post2' },
+      { actor: 'ada', kind: 'backUp' },
+      { actor: 'ada', kind: 'removePost', group: 'Friends', post: 'post1' },
+      { actor: 'ada', kind: 'removeReply', group: 'Friends', reply: 'reply3' },
+      { actor: 'ada', kind: 'restore', merge: false },
+    ],
+  ],
+  [
+    'a removed member returns without their earlier post',
+    [
+      { actor: 'cy', kind: 'share', audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'removeMember', group: 'Friends', who: 'cy' },
+      { actor: 'ada', kind: 'addMember', group: 'Friends', who: 'cy' },
+      { actor: 'cy', kind: 'share', audience: { circle: 'Friends' } },
+    ],
+  ],
 ])('%s', async (_, steps) => {
   expect(await differencesIn(prepared, steps, 'main')).toEqual([])
 })

@@ -70,6 +70,8 @@ export function throughCircle(state: State, post: Post, reader: Person): Level {
   const members = byId(state.circles, post.audience.circle)?.members ?? {}
   const [author, member] = [members[post.author], members[reader]]
   if (!author || author.isViewer || !member) return NEVER
+  // moderation.md: a removal is final. circles.md: a member returns without their earlier posts.
+  if (post.leftCircle === post.audience.circle) return NEVER
   return member.since < post.made ? MUST : or(member.earlier, only(member.since < post.opened, MAY))
 }
 

@@ -74,6 +74,8 @@ export interface Post {
   barred: Person[]
   refusedBy: Person[]
   removedBy: Person[]
+  /** The circle that it was removed from, or that its author has left since. */
+  leftCircle?: string
   quotes?: string | undefined
   /** The person who was asked for consent, or whose post is quoted. */
   stakeholder?: Person | undefined

@@ -67,6 +67,8 @@ export interface Inputs {
   endFollow: { who: Person; how: 'unfollow' | 'remove-follower' }
   removeMember: OfMember
   addMember: OfMember
+  removePost: OfPost & { group: string }
+  removeReply: { group: string; reply: string }
   leave: { group: string }
   setRole: OfMember & { role: 'viewer' | 'member' }
   setHistory: { group: string; to: boolean }
@@ -142,12 +144,14 @@ function interrupt(state: State, ...people: Person[]): void {
         if (levels[reader] && (people.includes(reader) || people.includes(message.author))) levels[reader] = MAY
 }
 
-/** Nothing says whether a person's posts return with the right to post. */
+/** Nothing says whether a viewer's posts return with the right to post. */
 function losePosting(state: State, group: string, who: Person): void {
   for (const post of state.posts) post.isInDoubt ||= post.author === who && post.audience.circle === group
 }
 function depart(state: State, group: string, who: Person): void {
   delete groupOf(state, group).members[who]
+  for (const post of state.posts)
+    if (post.author === who && post.audience.circle === group && post.state === 'sent') post.leftCircle = group
   losePosting(state, group, who)
   interrupt(state, who)
 }
@@ -322,6 +326,12 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
   addMember(state, { group: id, who }) {
     const group = groupOf(state, id)
     group.members[who] = { since: state.now, earlier: group.hasHistory ? MUST : NEVER }
+  },
+  removePost(state, { group, post }) {
+    Object.assign(byId(state.posts, post), { leftCircle: group, isInDoubt: true })
+  },
+  removeReply(state, { reply }) {
+    byId(state.replies, reply).isDeleted = true
   },
   leave: (state, { group, actor }) => depart(state, group, actor),
   setRole(state, { group, who, role }) {
