@@ -35,7 +35,7 @@ const ownerScopeUsers = [
   'library/conversations/(snippets|reading/search-results)',
   'library/projects/locate',
   'library/search/meaning/openings',
-  'social/(feed/save|feed/views|projects/links|sharing/editing/(mixed-branches|saved-copies|apply-merge|following))',
+  'social/(feed/save|feed/views|projects/links|sharing/editing/(mixed-branches|saved-copies|end-copies|apply-merge|following))',
 ]
 
 /** @param {string[]} folders */

@@ -20,6 +20,7 @@ export const catalogue = {
   'lifts-private': entry(409, 'This would lift Private. Confirm it in the app or in a terminal.'),
   'private-conversation': entry(403, 'The conversation is private.'),
   'saved-copy': entry(403, 'Text from someone else’s private post can be sent only to its author, or to its circle.'),
+  'one-audience': entry(400, 'A post has one audience, which can only become smaller.'),
   'already-there': entry(409, 'It already exists. Nothing was changed.'),
   'too-large': entry(413, 'The size limit was exceeded.'),
   'unsupported-media-type': entry(415, 'Unsupported media type.'),

@@ -123,6 +123,16 @@ const kinds = {
     action: 'Let both computers sync, or revoke the share and share the conversation again.',
     screen: '/shares',
   },
+  'share-merged': {
+    text: 'Two computers changed your share “{subject}” at once. Readers got only what both versions had, so some text is missing.',
+    action: 'Run “vivim share update ID” to send a correction or new messages again, and add a missing part with --add.',
+    screen: '/shares',
+  },
+  'share-copy-ended': {
+    text: 'Your share “{subject}” lost the text that you had saved from someone’s post, because that post was changed or withdrawn.',
+    action: 'Read what is left in “vivim share list”. If the post is still there, delete your copy and save the post again.',
+    screen: '/shares',
+  },
   'share-private': {
     text: 'Your share “{subject}” was not sent, because its conversation is private now.',
     action: 'Find its ID with “vivim share list”, and run “vivim share revoke ID”. To send it, lift Private.',

@@ -31,6 +31,8 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'Additions to an uploaded conversation never go automatically.': 'tokens.reason.automatic',
   'Accept the request first.': 'reason.accept-first',
   'Accept the request to open its files.': 'reason.accept-first',
+  'This key was already used for something else.': 'reason.key-reused',
+  'This post came back after a restore, without its conversation. Share the conversation instead.': 'reason.returned',
   'This was made and then removed.': 'reason.removed',
   'This reply was sent and then deleted.': 'reason.removed',
   'The reply was edited since you read it. Read it again before you pin it.': 'reason.reply-edited',

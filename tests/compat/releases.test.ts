@@ -56,11 +56,8 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
 describe('the OpenAPI document of the current release', () => {
   const version = Object.keys(releases).at(-1) ?? ''
   const released = gunzipSync(readFileSync(join(import.meta.dirname, version, 'openapi.json.gz'))).toString()
-  /** The changelog has their upgrade step. A token can have a fourth scope, `messages`. */
-  const announced = [
-    '/paths//api/v1/tokens/post/responses/200/content/application/json/schema/properties/scopes/maxItems',
-    '/components/schemas/ApiToken/properties/scopes/maxItems',
-  ]
+  /** The changelog has the upgrade step of each. */
+  const announced: string[] = []
   it('has only the announced breaking changes in today’s document', () => {
     const before = JSON.parse(released)
     expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual(announced)

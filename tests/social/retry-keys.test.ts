@@ -53,3 +53,19 @@ it('answers guests once for the same key', async () => {
   expect(await answer()).toMatchObject({ id: (await answer()).id })
   expect((await ada.call('web-links.replies', { share })).items).toHaveLength(1)
 })
+
+it('refuses a key that comes with another input', async () => {
+  const refused = { code: 'already-there' }
+  const key = crypto.randomUUID()
+  const { id } = await ada.call('shares.create', { comment: 'One', policy: { link: true }, key })
+  await expect(ada.call('shares.create', { comment: 'Two', policy: { link: true }, key })).rejects.toMatchObject(refused)
+  await expect(ada.call('shares.create', { comment: 'One', policy: { public: true }, key })).rejects.toMatchObject(refused)
+  await ada.call('circles.create', { name: 'One', key })
+  await expect(ada.call('circles.create', { name: 'Two', key })).rejects.toMatchObject(refused)
+  const { id: chat } = await ada.call('chats.create', { name: 'One', members: [bo.address], key })
+  await expect(ada.call('chats.create', { name: 'Two', members: [bo.address], key })).rejects.toMatchObject(refused)
+  await ada.call('chats.send', { chat, text: 'One', key })
+  await expect(ada.call('chats.send', { chat, text: 'Two', key })).rejects.toMatchObject(refused)
+  await ada.call('feed.reply', { id, text: 'One', key })
+  await expect(ada.call('feed.reply', { id, text: 'Two', key })).rejects.toMatchObject(refused)
+})

@@ -29,7 +29,7 @@ it('refuses to send a saved circle post anywhere but to its author or its circle
   await using world = await startSaved()
   const { ada, bo, cy, copy, share } = world
   const { id: other } = await bo.call('circles.create', { name: 'Other' })
-  for (const policy of [{ public: true }, { link: true }, { people: [cy.did] }, { circles: [circle, other] }])
+  for (const policy of [{ public: true }, { link: true }, { people: [cy.did] }, { circles: [other] }])
     await expect(share(policy)).rejects.toMatchObject(refused)
   await expect(share({ people: [ada.did] }, { stakeholders: [cy.did] })).rejects.toMatchObject(refused)
   await expect(bo.call('shares.invite', { items: [copy] })).rejects.toMatchObject(refused)
@@ -39,7 +39,7 @@ it('refuses to send a saved circle post anywhere but to its author or its circle
   await expect(bo.call('shares.confirm', { share: draft })).rejects.toMatchObject(refused)
 
   await bo.call('chats.send', { chat: (await bo.call('chats.open', { who: ada.did })).id, share: { items: [copy] } })
-  expect((await share({ circles: [circle], people: [ada.did] })).state).toBe('active')
+  expect((await share({ circles: [circle] })).state).toBe('active')
   const { saved } = await bo.call('shares.preview', { items: [copy] })
   expect(saved).toMatchObject([{ conversation: copy, author: { id: ada.did }, circle: { id: circle, name: 'Friends' } }])
 })

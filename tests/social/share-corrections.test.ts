@@ -282,3 +282,52 @@ describe.each([
     expect(await read(post.id)).toEqual([...before.slice(0, 2), '[redacted] cool down.'])
   })
 })
+
+describe('a title or heading', () => {
+  const turns = [
+    'Is the flat at Orchard Lane damp?',
+    'Look behind the wardrobe.',
+    'What else helps against mould?',
+    'Open a window.',
+  ]
+  const corrected = 'Is my old flat very damp?'
+  async function shown(post: string) {
+    await settled(ada, bo)
+    const own = await ada.call('shares.get', { share: post })
+    return JSON.stringify([await bo.call('posts.open', { post }), (await bo.call('feed.thread', { id: post })).post, own])
+  }
+
+  it.each([turns[0], 'Damp at Orchard Lane'])('follows a corrected question, if it was “%s”', async (title) => {
+    const chat = await importTurns(ada, turns, { title })
+    const [{ heading: text, from }] = (await ada.call('shares.describe-parts', { items: [chat.id] })).items
+    const id = await share({ items: [chat.id], headings: [{ items: [chat.id], text, from }] })
+    await edit(chat.units[0], corrected)
+    const update = await preview(id)
+    expect(update).toMatchObject({
+      title: { before: title, after: corrected },
+      turns: 0,
+      corrections: [{}, { unit: chat.units[0] }],
+    })
+    expect(updateLines(update)).toContain('Changes the title:')
+    expect(await send(id)).toEqual([`## 1. ${corrected}`, corrected, ...turns.slice(1)])
+    expect(await shown(id)).not.toContain('Orchard')
+    expect(isUpToDate(await preview(id))).toBe(true)
+  })
+
+  it('goes with the first question after a part was added', async () => {
+    const [chat, other] = [await importTurns(ada, turns, { title: turns[0] }), await importTurns(ada, rain)]
+    const id = await share({ items: [chat.id] })
+    await send(id, { add: [{ items: [other.id], text: 'Rain' }] })
+    expect((await bo.call('posts.open', { post: id })).title).toBe(turns[0])
+    await ada.call('shares.edit', { share: id, omit: [chat.messages[0]] })
+    expect(await shown(id)).not.toContain('Orchard')
+  })
+
+  it('stays as the user typed it', async () => {
+    const chat = await importTurns(ada, turns)
+    const id = await share({ items: [chat.id], title: 'Orchard Lane', headings: [{ items: [chat.id], text: 'Orchard' }] })
+    await edit(chat.units[0], corrected)
+    expect((await send(id))[0]).toBe('## 1. Orchard')
+    expect((await bo.call('posts.open', { post: id })).title).toBe('Orchard Lane')
+  })
+})

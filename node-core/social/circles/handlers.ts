@@ -226,6 +226,7 @@ export function circleHandlers(
     'circles.get': ({ circle }, { account }) => detail(account, circle),
     'circles.create': ({ key, ...given }, { account }) =>
       once(account, key, {
+        input: given,
         async create(made) {
           await people.requireProfile(account)
           const nonce = toBase32(context.random(16))

@@ -254,7 +254,7 @@ export function createFeed(
       }
     },
     closeAccount: ({ id }) => circleLibrary.close(id),
-    tasks: [removing, replies.signing],
+    tasks: [removing, pinning.task, replies.signing],
     start: () => tasks.run('sweep', sweep),
     async stop() {
       await Promise.all([tasks.stop(), ...pulls.values()])

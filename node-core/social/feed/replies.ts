@@ -1,5 +1,6 @@
 /** Writes, edits, receives and deletes replies. */
 
+import { KEY_REUSED } from '../../base/cache/index.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
@@ -47,8 +48,11 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   }
 
   /** The reply that an earlier attempt wrote. A retry must not bring back one that was deleted since. */
-  async function writtenBefore(account: Did, key: string): Promise<StoredReply | undefined> {
+  async function writtenBefore(account: Did, key: string, text: string): Promise<StoredReply | undefined> {
     const earlier = await responses.get(account, postIdOf(account, key))
+    // A reply to the Fediverse may begin with a quotation.
+    if (isReply(earlier) && !earlier.body.edited && !earlier.body.text.endsWith(text.toWellFormed()))
+      throw new VivimError('already-there', KEY_REUSED)
     if (!earlier || isReply(earlier)) return earlier
     throw new VivimError('already-there', 'This reply was sent and then deleted.')
   }
@@ -63,7 +67,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   ): Promise<StoredReply> {
     await people.requireProfile(account)
     const key = retryKey ? scopedId('reply-key', target, retryKey) : toBase32(random(16))
-    const earlier = retryKey && (await writtenBefore(account, key))
+    const earlier = retryKey && (await writtenBefore(account, key, text))
     if (earlier) return earlier
     const found = await responses.get(account, target)
     const parent = isReply(found) ? found : undefined
@@ -97,7 +101,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const to = await recipientsOf(deps, account, body)
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
     return await withPost(account, post.id, async () => {
-      const concurrent = retryKey && (await writtenBefore(account, key))
+      const concurrent = retryKey && (await writtenBefore(account, key, text))
       if (concurrent) return concurrent
       await posts.require(account, post.id, 'comment')
       await storeAndSend(account, post, reply, to, { card })

@@ -88,7 +88,7 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
   // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
   await deps.context.records(account).update((batch) => {
     batch.put(savedPosts, post.id, id)
-    noteSavedCopy(batch, account, id, post)
+    noteSavedCopy(batch, account, id, post, content)
     return traceSavedPost(batch, post.id, id)
   })
   await writer.append(deps.context.accountOf(account).id, [change])

@@ -194,12 +194,14 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
   }
 
-  /** Members get a reply from its writer too, so refusing one from a blocked member is not enough. */
-  const deleteBlocked = (account: Did, { id, author, post: ref }: StoredReply): Promise<void> =>
+  /** Members get a reply and its edits from the writer too, so refusing those of a blocked member is not enough. */
+  const deleteBlocked = (account: Did, { id, author, post: ref, body }: StoredReply): Promise<void> =>
     withPost(account, ref.id, async () => {
       const post = (await posts.find(account, ref.id))?.post
       if (post?.author !== account || !(await sharing.isCircleMember(account, post.id, author))) return
-      if (await responses.get(account, id)) return
+      const known = await responses.get(account, id)
+      if (isReply(known) && (body.edited ?? 0) > (known.body.edited ?? 0)) await remove(account, post, known, account)
+      if (known) return
       if ((await responses.count(account, post.id, 'removed')) >= MAX_THREAD_REPLIES) return
       await remove(account, post, { id, author }, account, (batch) => relay(batch, account, post, account, { deleted: [id] }))
     })

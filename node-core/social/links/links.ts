@@ -218,6 +218,7 @@ export function createLinks(
       },
       'web-links.answer': ({ share: id, text, key }, { account }) =>
         once(account, key, {
+          input: { id, text },
           async create(made) {
             const { share, live, mayAnswer } = await find(account, id)
             if (!mayAnswer) throw new VivimError('link-not-ready')

@@ -1,6 +1,6 @@
 /** The methods that change chats. They work on any of the account's nodes. */
 
-import { createOnce } from '../../base/cache/index.ts'
+import { createOnce, KEY_REUSED } from '../../base/cache/index.ts'
 import { requireNamesRead } from '../../contract/api/models.ts'
 import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
 import type { SharePreview } from '../../contract/api/social/share-preview.ts'
@@ -151,6 +151,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     },
     'chats.create': ({ name, members: given, key: retryKey }, call) =>
       once(call.account, retryKey, {
+        input: { name, given },
         async create(made) {
           const { account } = call
           await people.requireProfile(account)
@@ -252,6 +253,8 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
           ...(await history.nextPlace(account, chat)),
         }
         const earlier = input.key && (await history.message(account, chat, fresh.id))
+        if (earlier && !earlier.edited && !earlier.deleted && !earlier.hidden && earlier.text !== fresh.text)
+          throw new VivimError('already-there', KEY_REUSED)
         if (earlier) return earlier
         const answered = input.replyTo && (await history.message(account, chat, input.replyTo))
         if (input.replyTo && (!answered || answered.change || answered.event))

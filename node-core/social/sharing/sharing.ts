@@ -13,8 +13,10 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createUnchanged } from './content/last-compared.ts'
 import { createApplyRestrictions } from './editing/apply-merge.ts'
+import { createCopyEnding } from './editing/end-copies.ts'
 import { shareHandlers } from './editing/handlers.ts'
 import { leaveCircles } from './editing/leave-circles.ts'
+import { listLostText } from './editing/lost-text.ts'
 import { listMixedShares } from './editing/mixed-branches.ts'
 import { outdatedShares } from './editing/outdated-by-import.ts'
 import { createRegrouping, endQuote, withQuoteRemoval } from './editing/quotes.ts'
@@ -89,12 +91,14 @@ export function createSharing(
   const stopping = new AbortController()
   const openPackage: OpenPackage = createPackageReader(base, stopping.signal)
   const regroup = createRegrouping(base)
-  const deps: AllServices = { ...base, announce: withQuoteRemoval(base, regroup) }
+  const copies = createCopyEnding(base, stopping.signal)
+  const deps: AllServices = { ...base, announce: copies.watch(withQuoteRemoval(base, regroup)) }
   const applyRestrictions = createApplyRestrictions(deps, stopping.signal)
   const publish = createPublisher(deps, async (account, id) => {
     await applyRestrictions(account, id)
     if (id) await leaveCircles(deps, account, id)
     await (id ? endQuote(deps, account, id) : regroup(account))
+    await (id ? copies.limit(account, id) : copies.limitStored(account))
   })
   const own = shareHandlers(deps, publish)
   const updates = createUpdates(deps, publish, own.view)
@@ -113,6 +117,7 @@ export function createSharing(
   reconcilePosts(deps, receiver, createTakeBack(deps, publish, returnedFiles))
   listMixedShares(deps, stopping.signal)
   listWaitingShares(deps)
+  listLostText(deps)
   receiveAnswers(deps, publish)
   answerRequests(deps)
   /** A large circle's earlier posts take minutes to queue, and the answer to an invite must not wait for them. */

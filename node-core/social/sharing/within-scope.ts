@@ -1,13 +1,14 @@
-/** Keeps the methods of sharing within the caller's scope. They name a post in `share` or `post`. */
+/** Keeps the methods of sharing within the caller's scope. They name a post in `share`, `post` or `from`. */
 import { requireOpenPosts, type Scope } from '../../contract/scope.ts'
 
-type Named = Partial<Record<'share' | 'post', string>>
+type Named = Partial<Record<'share' | 'post' | 'from', string>>
 type Handler = (input: Named, call: { scope: Scope }) => unknown
 
 const guarded =
   (name: string, handler: Handler): Handler =>
   async (input, call) => {
-    if (name !== 'shares.revoke' || !(await call.scope()).isWhole) await requireOpenPosts(call.scope, input.share, input.post)
+    if (name !== 'shares.revoke' || !(await call.scope()).isWhole)
+      await requireOpenPosts(call.scope, input.share, input.post, input.from)
     return await handler(input, call)
   }
 

@@ -8,6 +8,7 @@ import {
   Pin,
   PinOff,
   ShieldX,
+  Share2,
   SquarePen,
   Trash2,
   Undo2,
@@ -43,6 +44,7 @@ import { saveFile } from '../save-file.ts'
 import { revokeShares, useOpenLinksWarning } from './revoking.ts'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
+const ConfirmRevoking = lazy(async () => ({ default: (await import('./other-posts.tsx')).ConfirmRevoking }))
 const AddPart = lazy(() => import('./updates/add-part.tsx'))
 const ReportDialog = lazy(() => import('./report-dialog.tsx'))
 const RemovePostDialog = lazy(() => import('../../screens/circles/remove-post.tsx'))
@@ -70,6 +72,7 @@ function Menu({ post }: { post: FeedItem }) {
   const [enabled, setEnabled] = useState(false)
   const [dialog, setDialog] = useState<'revoke' | 'remove' | 'report' | 'moderate'>()
   const [edited, setEdited] = useState<Output<(typeof shares)['shares.get']>>()
+  const [repeated, setRepeated] = useState<typeof edited>()
   const [extended, setExtended] = useState<typeof edited>()
   const isMuted = useRead(feed['feed.thread'], { id, stored: true, limit: 1 }, { enabled }).data?.muted
   const person = useRead(people['people.get'], { person: author.id }, { enabled }).data
@@ -82,6 +85,7 @@ function Menu({ post }: { post: FeedItem }) {
   const change = useWrite(async (call, { action }: Change) => await action(call), { confirm: (_, { words }) => words })
   const run = (action: Change['action'], words: string) => () => void (change.isPending || change.run({ action, words }))
   const edit = useWrite(shares['shares.get'], { reload: false, done: setEdited })
+  const shareAgain = useWrite(shares['shares.get'], { reload: false, done: setRepeated })
   const addPart = useWrite(shares['shares.get'], { reload: false, done: setExtended })
 
   const copyLink = useWrite(
@@ -122,16 +126,17 @@ function Menu({ post }: { post: FeedItem }) {
       throw isVivimError(error, 'too-large') ? new InputError(text('circles.pin.full', { count: MAX_PINS })) : error
     })
   const takeAway = useWrite(
-    async (call) => (own ? await revokeShares(call, [id]) : await call(feed['feed.remove-copy'], { id }).then(() => [])),
+    async (call, ids: string[]) =>
+      own ? await revokeShares(call, ids) : await call(feed['feed.remove-copy'], { id }).then(() => []),
     {
       confirm: (hosts) => warnOfLinks(hosts) ?? (own ? text('posts.revoked') : text('received.removed', { removed: 1 })),
       // The change removes this menu, often before the answer arrives.
       answered: leavePage,
     },
   )
-  function confirmTakeAway(): void {
+  function confirmTakeAway(ids: string[]): void {
     close()
-    void takeAway.run()
+    void takeAway.run(ids)
   }
 
   const { name } = author
@@ -147,6 +152,7 @@ function Menu({ post }: { post: FeedItem }) {
           icon: SquarePen,
           act: () => void edit.run({ share: id }),
         },
+      mayAct && own && { name: text('updates.again'), icon: Share2, act: () => void shareAgain.run({ share: id }) },
       mayAct &&
         own &&
         Boolean(post.extent?.units) && { name: text('updates.part'), icon: ListPlus, act: () => void addPart.run({ share: id }) },
@@ -191,6 +197,9 @@ function Menu({ post }: { post: FeedItem }) {
       />
       <Suspense>
         {edited && <ShareDialog initial={edited.source} share={edited} close={() => setEdited(undefined)} />}
+        {repeated && (
+          <ShareDialog initial={repeated.source} share={undefined} again={repeated} close={() => setRepeated(undefined)} />
+        )}
         {extended && <AddPart share={extended} shared={extended.source.items ?? []} close={() => setExtended(undefined)} />}
         {dialog === 'report' && <ReportDialog who={author.id} post={post} close={close} />}
         {dialog === 'moderate' && post.circle && (
@@ -200,19 +209,15 @@ function Menu({ post }: { post: FeedItem }) {
             answered={leavePage}
           />
         )}
-        {dialog === 'revoke' && (
+        {dialog === 'revoke' && <ConfirmRevoking id={id} confirm={confirmTakeAway} close={close} />}
+        {dialog === 'remove' && (
           <Confirm
-            title={text('social.shares.revoke')}
-            action={text('social.shares.revoke')}
+            title={text('received.remove')}
+            action={text('social.remove')}
             danger
-            confirm={confirmTakeAway}
+            confirm={() => confirmTakeAway([id])}
             close={close}
           >
-            <p>{text('social.share.revoking')}</p>
-          </Confirm>
-        )}
-        {dialog === 'remove' && (
-          <Confirm title={text('received.remove')} action={text('social.remove')} danger confirm={confirmTakeAway} close={close}>
             <p>{text('received.warning')}</p>
           </Confirm>
         )}

@@ -9,6 +9,8 @@ interface Props {
   label: string
   source: ShareSource
   share?: Share
+  /** The share to repeat for another audience. */
+  again?: Share
   /** The audience to start with. */
   circle?: string
   kind?: ButtonProps['kind'] | 'icon'
@@ -16,14 +18,21 @@ interface Props {
 }
 
 /** Opens the share dialog for new content, or for an existing `share`. */
-export function ShareButton({ label, source, share, circle, kind = 'quiet', onOpen }: Props) {
+export function ShareButton({ label, source, share, again, circle, kind = 'quiet', onOpen }: Props) {
   const [open, setOpen] = useState(false)
   function show(): void {
     setOpen(true)
     onOpen?.()
   }
-  const Icon =
-    source.highlight && !share ? Highlighter : source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
+  const Icon = again
+    ? Share2
+    : source.highlight && !share
+      ? Highlighter
+      : source.quote && !share
+        ? Quote
+        : source.items && !share
+          ? Share2
+          : SquarePen
   const icon = <Icon size={16} aria-hidden />
   return (
     <>
@@ -39,7 +48,7 @@ export function ShareButton({ label, source, share, circle, kind = 'quiet', onOp
       )}
       {open && (
         <Suspense>
-          <ShareDialog initial={source} share={share} circle={circle} close={() => setOpen(false)} />
+          <ShareDialog initial={source} share={share} again={again} circle={circle} close={() => setOpen(false)} />
         </Suspense>
       )}
     </>

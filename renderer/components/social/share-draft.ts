@@ -3,9 +3,16 @@ import { useMemo, useRef, useState } from 'react'
 import { z } from 'zod'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
 import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
-import { policyInput, type Share, type ShareSource, shareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
+import {
+  type PolicyInput,
+  policyInput,
+  type Share,
+  type ShareSource,
+  shareSource,
+  shares,
+} from '../../../node-core/contract/api/social/shares.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
-import { type ConsentRule, consentRule } from '../../../node-core/contract/social/policy.ts'
+import { actions, type ConsentRule, consentRule, defaultPermissions } from '../../../node-core/contract/social/policy.ts'
 import { checksum } from '../../checksum.ts'
 import type { Call } from '../../client.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
@@ -56,8 +63,28 @@ export function useEditShare(source: ShareSource, opened: Share | undefined) {
   }
 }
 
+export interface Opening {
+  initial: ShareSource
+  /** The share to edit. */
+  share: Share | undefined
+  /** The share whose content goes to another audience. `initial` is its source. */
+  again?: Share | undefined
+  circle?: string | undefined
+}
+
+/** The policy that a dialog starts with. A post that is shared again keeps its choices, but not its audience or a past date. */
+export function firstPolicy({ share, again, circle }: Opening): PolicyInput {
+  if (!again) return share?.policy ?? (circle ? { circles: [circle] } : {})
+  const { except, permissions, starts, expires, maxViews } = again.policy
+  const defaults = defaultPermissions(again.policy.public)
+  const ifAhead = (time: number | null): number | null => (time !== null && time > Date.now() ? time : null)
+  const chosen = actions.flatMap((action) => (permissions[action] === defaults[action] ? [] : [[action, permissions[action]]]))
+  return { except, permissions: Object.fromEntries(chosen), starts: ifAhead(starts), expires: ifAhead(expires), maxViews }
+}
+
 /** The place of a dialog's draft. Each selection has its own, so choices made for one never apply to another. */
-export function placeOf(source: ShareSource, share: Share | undefined, circle: string | undefined): string {
+export function placeOf({ initial: source, share, circle, again }: Opening): string {
+  if (again) return `again ${again.id} ${checksum(choicesOf(source, again))}`
   if (share) return `edit ${share.id} ${share.updated} ${checksum(choicesOf(source, share))}`
   const { items = [], quote, leaf, highlight = '', quotePassage = '' } = source
   const selection = checksum(items.join() + highlight + quotePassage)

@@ -19,7 +19,6 @@ import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
 import { ActionButton } from '../forms/action-button.tsx'
 import { Disclosure } from '../forms/disclosure.tsx'
-import { Select } from '../forms/fields.tsx'
 import { useLatch } from '../hooks/use-latch.ts'
 import { ShareSheetButton, savePage } from '../share-sheet.tsx'
 import { PhoneInvite } from './delta-chat/phone-invite.tsx'
@@ -41,8 +40,7 @@ export function Invitees({ policy, invite, setInvite }: Props) {
   const text = useText()
   const all = useRead(circles['circles.list'], { limit: 200 }).data?.items ?? []
   const chosen = all.filter(({ id }) => policy.circles?.includes(id))
-  const owned = chosen.filter(({ role }) => role === 'owner')
-  const joined = owned.find(({ id }) => id === invite?.circle)
+  const joined = chosen.find(({ id }) => id === invite?.circle)
   return (
     <>
       {chosen.map(({ id, name, role, memberCount, invitedCount = 0 }) => {
@@ -58,14 +56,7 @@ export function Invitees({ policy, invite, setInvite }: Props) {
         )
       })}
       {invite && <p className={css.soft}>{text('friends.share.about')}</p>}
-      {invite && owned.length > 0 && (
-        <Select
-          label={text('friends.invite.circle')}
-          value={invite.circle ?? ''}
-          onChange={({ target }) => setInvite?.({ circle: target.value || undefined })}
-          options={[['', text('friends.invite.no-circle')], ...owned.map(({ id, name }) => [id, name] as const)]}
-        />
-      )}
+      {joined && <p className={css.soft}>{text('updates.invite.joins', { circle: joined.name })}</p>}
       {joined && (
         <EarlierPosts
           circle={joined}

@@ -1,15 +1,11 @@
-/** The audience and policy fields of the share dialog. */
+/** The policy fields of the share dialog. */
 
-import { Check, CircleDashed, Globe, Link2, type LucideIcon, Search, UserRound, UserRoundPlus, UsersRound } from 'lucide-react'
-import { useState } from 'react'
-import { circles } from '../../../node-core/contract/api/social/circles.ts'
+import { Check, type LucideIcon, UserRound } from 'lucide-react'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { PolicyInput } from '../../../node-core/contract/api/social/shares.ts'
 import { actions, copyingActions, defaultPermissions } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
-import { isFriend, useContacts } from '../../queries/contacts.ts'
 import { useRead } from '../../queries/social.ts'
-import { Button } from '../button.tsx'
 import { Checkbox, Field } from '../forms/fields.tsx'
 import { Rare } from '../more.tsx'
 import { PersonPicker } from './person-picker.tsx'
@@ -24,10 +20,17 @@ interface PolicyProps {
 export const toggled = <T,>(list: readonly T[] | undefined, item: T): T[] =>
   list?.includes(item) ? list.filter((one) => one !== item) : [...(list ?? []), item]
 
-/** Contacts that are offered without searching. */
-const FIRST_CONTACTS = 4
-
-function Chip({ name, icon: Icon, checked, toggle }: { name: string; icon: LucideIcon; checked: boolean; toggle(): void }) {
+export function Chip({
+  name,
+  icon: Icon,
+  checked,
+  toggle,
+}: {
+  name: string
+  icon: LucideIcon
+  checked: boolean
+  toggle(): void
+}) {
   return (
     <label className={own.chip}>
       <input type="checkbox" checked={checked} onChange={toggle} />
@@ -37,76 +40,9 @@ function Chip({ name, icon: Icon, checked, toggle }: { name: string; icon: Lucid
   )
 }
 
-function PersonChip({ id, checked, toggle }: { id: string; checked: boolean; toggle(): void }) {
+export function PersonChip({ id, checked, toggle }: { id: string; checked: boolean; toggle(): void }) {
   const { data } = useRead(people['people.get'], { person: id })
   return <Chip name={data?.name ?? '…'} icon={UserRound} checked={checked} toggle={toggle} />
-}
-
-interface AudienceProps extends PolicyProps {
-  focused: boolean
-  /** Absent when a share is edited. */
-  someoneNew: { checked: boolean; toggle(): void } | undefined
-}
-
-/** Nothing is selected at first, so nothing is published by accident. `focused` starts the focus before the first chip, which may load later. */
-export function Audience({ policy, change, focused, someoneNew }: AudienceProps) {
-  const text = useText()
-  const [searching, setSearching] = useState(false)
-  const joined = useRead(circles['circles.list'], { limit: 200 }).data?.items.filter(
-    ({ state, can }) => state === 'active' && can.includes('share'),
-  )
-  const chosen = policy.people ?? []
-  const contacts = useContacts().filter(({ vivim, deltaChat }) => vivim || deltaChat)
-  const hasFriends = contacts.some(isFriend)
-  const offered = contacts.slice(0, FIRST_CONTACTS).map(({ id }) => id)
-  const setPeople = (ids: string[]): void => change({ ...policy, public: false, people: ids })
-  return (
-    <fieldset className={`${css.group} ${css.focusable}`} tabIndex={-1} data-autofocus={focused || undefined}>
-      <legend>{text('social.share.audience')}</legend>
-      <div className={own.chips}>
-        {joined?.map(({ id, name }) => (
-          <Chip
-            key={id}
-            name={name}
-            icon={CircleDashed}
-            checked={policy.circles?.includes(id) ?? false}
-            toggle={() => change({ ...policy, public: false, circles: toggled(policy.circles, id) })}
-          />
-        ))}
-        {[...new Set([...offered, ...chosen])].map((id) => (
-          <PersonChip key={id} id={id} checked={chosen.includes(id)} toggle={() => setPeople(toggled(chosen, id))} />
-        ))}
-        {(hasFriends || policy.friends) && (
-          <Chip
-            name={text('friends.share.friends')}
-            icon={UsersRound}
-            checked={policy.friends ?? false}
-            toggle={() => change({ ...policy, public: false, friends: !policy.friends })}
-          />
-        )}
-        {someoneNew && <Chip name={text('friends.share.someone')} icon={UserRoundPlus} {...someoneNew} />}
-        <Chip
-          name={text('social.share.link')}
-          icon={Link2}
-          checked={policy.link ?? false}
-          toggle={() => change({ ...policy, link: !policy.link })}
-        />
-        <Chip
-          name={text('social.audience.public')}
-          icon={Globe}
-          checked={policy.public ?? false}
-          toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [], friends: false })}
-        />
-        <Button kind="quiet" className={css.minor} aria-expanded={searching} onClick={() => setSearching(!searching)}>
-          <Search size={16} aria-hidden />
-          {text('social.share.people')}
-        </Button>
-      </div>
-      {searching && (
-        <PersonPicker label={text('social.add')} exclude={chosen} pick={({ id }) => setPeople([...new Set([...chosen, id])])} />
-      )}
-    </fieldset>
-  )
 }
 
 export function PeopleField({
@@ -160,9 +96,11 @@ export function PolicyFields({ policy, change, isOnHost, hasInvite }: FieldsProp
   const changed = changedIn(policy)
   const hasOthers = hasInvite || policy.public || policy.friends || policy.circles?.length || policy.people?.length
   const isForGuests = Boolean(policy.link) && !hasOthers
+  const hasException = changed.except && !policy.public
   const offered = actions.filter((action) => {
     if (action === 'view') return true
     if (policy.maxViews) return !copyingActions.includes(action) && !isForGuests
+    if (hasException) return !copyingActions.includes(action)
     return !isForGuests || action === 'comment' || action === 'save'
   })
   const dates = isOnHost && !changed.starts ? (['expires'] as const) : (['expires', 'starts'] as const)
@@ -202,7 +140,7 @@ export function PolicyFields({ policy, change, isOnHost, hasInvite }: FieldsProp
             />
           ))}
         </fieldset>
-        {Boolean(policy.circles?.length) && permissions.save && !policy.maxViews && (
+        {Boolean(policy.circles?.length) && permissions.save && offered.includes('save') && (
           <p className={css.soft}>{text('updates.save')}</p>
         )}
       </Rare>
@@ -213,6 +151,7 @@ export function PolicyFields({ policy, change, isOnHost, hasInvite }: FieldsProp
             value={policy.except}
             change={(except) => change({ ...policy, except })}
           />
+          {hasException && <p className={css.soft}>{text('updates.except')}</p>}
         </Rare>
       )}
     </>

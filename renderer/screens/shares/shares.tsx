@@ -22,6 +22,7 @@ import DeviceDrafts from '../../components/social/device-drafts.tsx'
 import { AwaitedDeletion } from '../../components/social/links/awaited-deletion.tsx'
 import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { ShareLimits } from '../../components/social/links/share-limits.tsx'
+import { ConfirmRevoking } from '../../components/social/other-posts.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { RestoredLinks } from '../../components/social/restored-links.tsx'
@@ -126,7 +127,7 @@ function ShareDetails({ id }: { id: string }) {
   const warnOfLinks = useOpenLinksWarning()
   const [isAsking, setAsking] = useState(false)
   // While a link may still open, this page stays, because it says so.
-  const revoke = useWrite((call) => revokeShares(call, [id]), {
+  const revoke = useWrite((call, ids: string[]) => revokeShares(call, ids), {
     confirm: warnOfLinks,
     done: (hosts) => hosts?.length === 0 && navigate('/shares'),
   })
@@ -134,6 +135,10 @@ function ShareDetails({ id }: { id: string }) {
   const { content, history } = share
   const isDraft = share.state === 'draft'
   const ending = text(isDraft ? 'social.delete' : 'social.shares.revoke')
+  function end(ids: string[]): void {
+    setAsking(false)
+    void revoke.run(ids)
+  }
   return (
     <>
       <h1 dir="auto">{nameOf(share) || text('social.post')}</h1>
@@ -141,20 +146,14 @@ function ShareDetails({ id }: { id: string }) {
       <Recipients share={share} />
       <AwaitedDeletion share={share} />
       <ErrorNotice error={revoke.error} />
-      {isAsking && (
-        <Confirm
-          title={ending}
-          action={ending}
-          danger
-          close={() => setAsking(false)}
-          confirm={() => {
-            setAsking(false)
-            void revoke.run()
-          }}
-        >
-          <p>{text(isDraft ? 'social.final' : 'social.share.revoking')}</p>
-        </Confirm>
-      )}
+      {isAsking &&
+        (isDraft ? (
+          <Confirm title={ending} action={ending} danger close={() => setAsking(false)} confirm={() => end([id])}>
+            <p>{text('social.final')}</p>
+          </Confirm>
+        ) : (
+          <ConfirmRevoking id={id} confirm={end} close={() => setAsking(false)} />
+        ))}
       {!content && <GuestReplies share={id} />}
       {share.stakeholders.map(({ person, answer }) => (
         <PersonRow key={person.id} person={person}>
@@ -170,6 +169,7 @@ function ShareDetails({ id }: { id: string }) {
               source={share.source}
               share={share}
             />
+            {!isDraft && <ShareButton kind="plain" label={text('updates.again')} source={share.source} again={share} />}
             <Button aria-busy={revoke.isPending} onClick={() => setAsking(!revoke.isPending)}>
               {ending}
             </Button>

@@ -20,7 +20,7 @@ const permission = { type: 'string', multiple: true, value: 'ACTION', takes: one
 
 export const shareOptions = {
   'public': { type: 'boolean', summary: 'shares with everyone, including the Fediverse' },
-  'circle': { type: 'string', multiple: true, value: 'CIRCLE', takes: validators.name, summary: 'shares with a circle' },
+  'circle': { type: 'string', multiple: true, value: 'CIRCLE', takes: validators.name, summary: 'shares with one circle' },
   'to': { ...people, summary: 'shares with a person' },
   'friends': { type: 'boolean', summary: 'shares with everyone who follows you and whom you follow now' },
   'invite': { type: 'boolean', summary: 'makes a one-time invite for someone new; with --circle, they join it' },

@@ -17,6 +17,7 @@ import { parseTarget } from '../values/ids.ts'
 import { agrees } from './confirm.ts'
 import { warnOfNewLink } from './link.ts'
 import { ifAny, type ShareValues } from './options.ts'
+import { audienceOf, otherPostLines } from './other-posts.ts'
 import { previewLines, warningLines } from './preview.ts'
 
 export type UpdateValues = Pick<ShareValues, 'redact' | 'keep' | 'accept' | 'yes'> &
@@ -51,6 +52,7 @@ export function updateLines(preview: UpdatePreview): string[] {
   const removed = preview.removed.filter((_, at) => !corrections.some((one) => one.removed === at))
   return [
     ...previewLines({ ...preview, omitted: 0, parts: { shared: 0, total: 0 } }),
+    ...(preview.title ? ['Changes the title:', `- ${oneLine(preview.title.before)}`, `+ ${oneLine(preview.title.after)}`] : []),
     ...corrections.flatMap((one) => [
       'Corrects:',
       `- ${oneLine(preview.removed[one.removed]?.text ?? '')}`,
@@ -105,8 +107,10 @@ export async function updateShare(
       throw new VivimError('cancelled', 'Nothing was changed.')
   }
   const updated = await node.call('shares.update', { ...input, digest: preview.digest, replace: true }, signal)
-  const corrected = preview.corrections.length
-  const removed = preview.removed.length > corrected ? preview.removedTurns : 0
+  if (preview.removed.length > 0) for (const line of await otherPostLines(context, node, share)) terminal.say(line)
+  const corrected =
+    preview.corrections.filter(({ unit }) => unit).length || Number(Boolean(preview.title || preview.corrections.length))
+  const removed = preview.removed.length > preview.corrections.length ? preview.removedTurns : 0
   return { ...updated, added: preview.turns, addedMessages: preview.messages, removed, corrected }
 }
 
@@ -121,12 +125,8 @@ export async function chooseEarlierShare(
   await using node = await connect()
   const { items } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
   if (items.length > 0 && (await node.call('conversations.get', { conversation }, signal)).private) return undefined
-  for (const { id, circles, people, policy, noRecipients } of items
-    .filter((one) => one.conversation && !one.picked)
-    .sort((a, b) => b.created - a.created)) {
-    const names = [...circles, ...people.filter((one) => !policy.except.includes(one.id))].map(({ name }) => name)
-    const readers = [...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])]
-    const audience = oneLine(readers.join(', ')) || (noRecipients === 'invited' ? 'someone you invited' : 'nobody')
+  for (const share of items.filter((one) => one.conversation && !one.picked).sort((a, b) => b.created - a.created)) {
+    const [id, audience] = [share.id, audienceOf(share)]
     terminal.say(
       `This conversation is already shared with ${audience}. “vivim share update ${id}” adds new messages to that post.`,
     )

@@ -1,22 +1,18 @@
 /** `vivim share`. */
 
-import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
-import { type Following, isUpToDate } from '../../../contract/api/social/share-updates.ts'
-import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
+import { isUpToDate } from '../../../contract/api/social/share-updates.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { importLastSession } from '../../cli/imports/last-session.ts'
-import { confirmContent } from '../../cli/sharing/confirm.ts'
-import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
-import { headingsOf } from '../../cli/sharing/headings.ts'
-import { checkInviteOptions, inviteLines, shareWithInvite } from '../../cli/sharing/invite.ts'
-import { checkLinkOptions, hostedLines, sayNotUploaded, uploadShare, warnOfNewLink } from '../../cli/sharing/link.ts'
-import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
-import { previewLines } from '../../cli/sharing/preview.ts'
+import { hostedLines } from '../../cli/sharing/link.ts'
+import { ifAny, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
+import { otherPostLines } from '../../cli/sharing/other-posts.ts'
 import { describeNotTold, revokeShares, sayWhoIsNotTold } from '../../cli/sharing/revoke.ts'
+import { type Followed, followedLines, send, withFollowing } from '../../cli/sharing/send.ts'
 import {
   chooseEarlierShare,
   describeFollowing,
@@ -27,48 +23,10 @@ import {
   updateLines,
   updateShare,
 } from '../../cli/sharing/update.ts'
-import { describeDelivery, nameOf, namesOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { describeDelivery, namesOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
 import { oneOf, textUpTo } from '../../cli/values/validators.ts'
 import { warnOfWaitingChanges } from '../../cli/waiting-changes.ts'
-import type { NodeClient } from '../../client/client.ts'
-
-const noRecipientsTexts: Record<NonNullable<Share['noRecipients']>, string> = {
-  'empty-circle': 'Nobody gets this, because the circle is empty. Run “vivim invite --once --circle NAME --earlier-posts”.',
-  'invited': 'Nobody has this yet. It is sent once your invite has been accepted.',
-  'invite-ended': 'Nobody gets this, because its invite expired or was cancelled. Share it again with --invite.',
-  'no-followers': 'Nobody gets this yet, because you have no followers. Run “vivim invite --once”.',
-  'withdrawn': 'Nobody has this, because its circle is gone, or you are a viewer or no longer a member.',
-  'excluded': 'Nobody gets this. “vivim share view-as ID WHO” tells why a person is left out.',
-}
-
-const shareLines = ({
-  id,
-  state,
-  title,
-  summary,
-  created,
-  link,
-  url,
-  stakeholders,
-  noRecipients,
-  awaitsMembers,
-  hostedLink,
-}: Share): string[] => [
-  `${id}  ${state === 'revoked' && hostedLink?.deletingFrom.length ? 'revoking' : state}  ${truncate(oneLine(title || summary || `Untitled share, ${formatDateTime(created)}`), 80)}`,
-  ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
-  ...(noRecipients ? [`  ${noRecipientsTexts[noRecipients]}`] : []),
-  ...(awaitsMembers ? ['  Not sent to the circle yet. VIVIM first reads its mail, which may change who is in the circle.'] : []),
-  ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
-]
-
-/** A share is active once it is stored, but only a running home node sends it. */
-async function sayWhatWaits({ terminal, signal }: Context, node: NodeClient): Promise<void> {
-  const { state, name } = await node.call('computers.home', {}, signal)
-  if (!node.remote && state !== 'online') terminal.say('Nothing is sent until VIVIM runs: start the app, or run “vivim start”.')
-  else if (state === 'away')
-    terminal.say(`It waits for your computer “${oneLine(name ?? '')}”. To send from this one: vivim home set`)
-}
 
 const waitReasons = {
   'private': 'its conversation is private',
@@ -77,99 +35,8 @@ const waitReasons = {
   'unchecked': 'its text could not be checked',
 }
 
-/** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
-function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
-  const { terminal, signal } = context
-  /** Lists add to those of an existing share, so that an edit never lifts a redaction, an exception or a veto. */
-  async function withEarlier(node: NodeClient): Promise<{ content: ShareSource; except: string[] | undefined }> {
-    const old = share ? await node.call('shares.get', { share }, signal) : undefined
-    const add = (earlier: readonly string[] = [], more: string[] | undefined) => more && [...new Set([...earlier, ...more])]
-    const lists = (['redact', 'keep', 'accept', 'stakeholders'] as const).map((name) => [
-      name,
-      add(old?.source[name], source[name]),
-    ])
-    const headings = await headingsOf(node, values, old?.source ?? source, signal)
-    return {
-      content: { ...source, headings, ...Object.fromEntries(lists) },
-      except: add(old?.policy.except, ifAny(values.except)),
-    }
-  }
-  const preview = async (node: NodeClient, more: ShareSource = {}): Promise<SharePreview> =>
-    node.call('shares.preview', { ...(await withEarlier(node)).content, ...more, share }, signal)
-  const question = 'Recipients can keep what they read. Share this?'
-  const confirm = (node: NodeClient) => confirmContent(context, (more) => preview(node, more), { yes: values.yes, question })
-  if (values.preview) return printResult(context, (node) => preview(node), previewLines)
-  const follows = values.follow || values.auto
-  if (values.auto && (values.public || values.link))
-    throw new VivimError('bad-request', '--auto works only with --circle and --to.')
-  const isOnlyFile = values.file !== undefined && !values.invite
-  if (follows && (isOnlyFile || (!share && new Set(source.items?.map((id) => id.slice(0, 26))).size !== 1)))
-    throw new VivimError('bad-request', 'Only a post of one conversation can follow it.')
-  checkLinkOptions(values, share !== undefined)
-  checkInviteOptions(values, share !== undefined)
-  checkFileOptions(values, share !== undefined)
-  // Saving a file sends nothing, so a script needs no --yes.
-  if (isOnlyFile) return saveAsFile(context, values, source, confirm)
-  if (!share && !namesAudience(values) && !values.invite)
-    throw new VivimError('bad-request', 'Choose --public, --circle, --to, --friends, --invite, --link or --file.')
-  // An invite alone sends nothing either, until the user passes it on.
-  if (!values.yes && !terminal.interactive && (!values.invite || namesAudience(values) || values.ask.length > 0))
-    throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
-
-  async function confirmedInput(node: NodeClient) {
-    const { content, except } = await withEarlier(node)
-    const policy = { ...(await policyOf(node, values, signal)), except }
-    if (share) await warnOfNewLink(context, node, share)
-    const { digest, ...chosen } = await confirm(node)
-    const guestReplies = values['no-replies'] ? false : undefined
-    return { ...content, ...chosen, policy, digest, guestReplies, rule: values.consent }
-  }
-  if (values.invite)
-    return printResult(
-      context,
-      async (node) =>
-        withFollowing(context, node, await shareWithInvite(context, node, values, await confirmedInput(node)), values),
-      (invited) => [...followedLines(invited), ...inviteLines(invited)],
-    )
-
-  async function save(node: NodeClient): Promise<Share> {
-    const input = await confirmedInput(node)
-    const { digest } = input
-    if (!share) return node.call('shares.create', input, signal)
-    const edited = await node.call('shares.edit', { share, ...input }, signal)
-    return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited
-  }
-  async function saveAndWarn(node: NodeClient): Promise<Share> {
-    const saved = await save(node)
-    const host = values['link-host']
-    if (host !== undefined) {
-      if (saved.state === 'active') return await uploadShare(context, node, saved.id, { host })
-      sayNotUploaded(context, saved, host)
-      return { ...saved, link: null }
-    }
-    if (saved.linkWarning && !terminal.json) terminal.say(`Warning: ${saved.linkWarning}`)
-    if (saved.state !== 'draft' && !terminal.json) await sayWhatWaits(context, node)
-    return saved
-  }
-  return printResult(context, async (node) => withFollowing(context, node, await saveAndWarn(node), values), followedLines)
-}
-
 const onlyConversation = ({ items: [first, other] = [] }: ShareSource): ConversationId | undefined =>
   first && !other && !first.includes('-') ? (first as ConversationId) : undefined
-
-type Followed = Share & { following?: Following | undefined }
-const followedLines = (share: Followed): string[] => [
-  ...shareLines(share),
-  ...hostedLines(share),
-  ...(share.following ? [`  ${describeFollowing(share.following)}`] : []),
-]
-const withFollowing = async <T extends Share>(
-  context: Context,
-  node: NodeClient,
-  share: T,
-  values: Partial<ShareValues>,
-): Promise<T & Followed> =>
-  values.follow || values.auto ? { ...share, following: await startFollowing(context, node, share.id, !!values.auto) } : share
 
 function update(context: Context, share: string, values: UpdateValues & Partial<ShareValues>): Promise<0> {
   if (values.preview)
@@ -315,12 +182,21 @@ export const shareCommands: readonly Command[] = [
   }),
   command({
     name: 'share edit',
-    summary: 'changes a share, or sends a draft to an audience',
+    summary: 'changes or narrows a share, or sends a draft to an audience',
     words: 'ID',
     least: 1,
     options: shareOptions,
     examples: [['share edit ID --deny save --expires 1d', 'tightens its policy']],
-    run: async ({ words: [share], values, context }) => send(context, values, sourceOf(values), share),
+    run: async ({ words: [share], values, context }) => send(context, values, sourceOf(values), { share }),
+  }),
+  command({
+    name: 'share again',
+    summary: 'takes a post’s content and choices to another audience, as a new post',
+    words: 'ID',
+    least: 1,
+    options: shareOptions,
+    examples: [['share again ID --circle Team', 'with replies of its own']],
+    run: async ({ words: [from], values, context }) => send(context, values, sourceOf(values), { from }),
   }),
   command({
     name: 'share view-as',
@@ -346,7 +222,9 @@ export const shareCommands: readonly Command[] = [
     examples: [['share revoke ID', 'readers can keep what they have seen']],
     async run({ words: [share = ''], context }) {
       await using node = await context.connect()
+      const others = await otherPostLines(context, node, share)
       const [awaited] = await revokeShares(context, node, [share])
+      for (const line of others) context.terminal.say(line)
       if (awaited) {
         context.terminal.report({ hostedLink: awaited.hostedLink }, ['Not revoked yet.', ...hostedLines(awaited)].join('\n'))
         return 3

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { MAX_PASTED_LENGTH } from '../../social/invite-text.ts'
 import { inviteFailures, invites } from './invites.ts'
-import { share, shareInput, shares } from './shares.ts'
+import { share, sharedAgain, shareInput, shares } from './shares.ts'
 
 const access = { callers: 'session', capability: 'share' } as const
 const { 'invites.create': create, 'invites.accept': accept } = invites
@@ -15,9 +15,9 @@ export const shareInvites = defineMethods({
     summary: 'Shares content, and makes a one-time invite that leads to it. The policy need not name anyone else.',
     kind: 'json',
     reads: 'library',
-    input: z.strictObject({ ...shareInput, ...create.input.shape }),
+    input: z.strictObject({ ...shareInput, from: sharedAgain, ...create.input.shape }),
     output: share.extend({ invite: create.output }),
-    errors: ['profile-needed', 'not-found', 'conflict', 'too-large'],
+    errors: ['profile-needed', 'not-found', 'one-audience', 'conflict', 'too-large'],
   },
   'shares.invite-file': {
     ...access,

@@ -45,8 +45,12 @@ const updatePreview = sharePreview
     messages: count.describe('The messages that it begins or continues.'),
     removed: z.array(postUnit).describe('Shared units that the conversation no longer has, or has with other text.'),
     removedTurns: count,
+    title: z
+      .object({ before: z.string(), after: z.string() })
+      .optional()
+      .describe('Present if the title changes, because it repeated words that are no longer shared. Empty: no title.'),
     corrections: z
-      .array(z.object({ unit: unitId, removed: count, added: count }))
+      .array(z.object({ unit: unitId.optional().describe('Absent for a heading.'), removed: count, added: count }))
       .describe('For each shared unit that the user’s edit changes: its index in `removed`, and its new one in `content.units`.'),
     reasons: z.array(pauseReason).describe('Why this update would not be sent automatically.'),
   })
@@ -54,8 +58,13 @@ const updatePreview = sharePreview
 export type UpdatePreview = z.output<typeof updatePreview>
 
 /** Whether the update would change nothing. */
-export const isUpToDate = ({ content, removed, reasons }: Pick<UpdatePreview, 'content' | 'removed' | 'reasons'>): boolean =>
-  content.units.length + removed.length === 0 && !reasons.includes('not-understood')
+export const isUpToDate = ({
+  content,
+  removed,
+  title,
+  reasons,
+}: Pick<UpdatePreview, 'content' | 'removed' | 'title' | 'reasons'>): boolean =>
+  content.units.length + removed.length === 0 && !title && !reasons.includes('not-understood')
 
 const one = z.strictObject({ share: postId })
 const choices = one.extend({

@@ -51,7 +51,9 @@ export const MAX_HEADING_LENGTH = 200
 export const partHeading = z.strictObject({
   items: z.array(targetId).min(1).max(MAX_ITEMS).describe('The part: those of the share’s `items` that the heading stands over.'),
   text: z.string().max(MAX_HEADING_LENGTH).describe('Plain text. Empty: the part has only its number.'),
-  from: messageId.optional().describe('The prompt that `text` repeats. If `omit` names any of it, only the number is sent.'),
+  from: messageId
+    .optional()
+    .describe('The prompt that `text` repeats. The heading then follows its corrections, and is dropped with it.'),
 })
 export type PartHeading = z.output<typeof partHeading>
 const partDescription = z.object({
@@ -169,7 +171,7 @@ export type ShareSource = z.output<typeof shareSource>
 export const policyInput = z
   .strictObject({
     ...policy.shape,
-    circles: z.array(circleId).max(20),
+    circles: z.array(circleId).max(20).describe('At most one, and then no `people`. A post from before 0.11.0 keeps its list.'),
     people: z.array(who).max(MAX_NAMED_PEOPLE),
     friends: z.boolean().describe('True adds to `people` everyone with whom the follow is mutual now.'),
     except: z.array(who).max(100),
@@ -263,6 +265,9 @@ export const shareInput = {
   digest: digest.optional(),
   guestReplies: z.boolean().optional().describe('Whether people with the link may reply. Default for a new link: true.'),
 }
+export const sharedAgain = postId
+  .optional()
+  .describe('Starts from the content and choices of this share, without its audience. The new post has its own replies.')
 export const MAX_NAME_ANSWERS = 200
 export const nameAnswer = z.strictObject({ name: z.string().trim().min(1).max(200), isOwn: z.boolean() })
 export type NameAnswer = z.output<typeof nameAnswer>
@@ -284,7 +289,11 @@ export const shares = defineMethods({
     callers: 'session',
     capability: 'share',
     reads: 'library',
-    input: z.strictObject({ ...shareSource.shape, share: postId.optional().describe('Previews an edit of this share.') }),
+    input: z.strictObject({
+      ...shareSource.shape,
+      share: postId.optional().describe('Previews an edit of this share.'),
+      from: sharedAgain,
+    }),
     output: sharePreview,
     errors: ['not-found', 'conflict', 'too-large'],
   },
@@ -349,9 +358,9 @@ export const shares = defineMethods({
     callers: 'session',
     capability: 'share',
     reads: 'library',
-    input: z.strictObject({ ...shareInput, draft: z.boolean().optional(), key: retryKey }),
+    input: z.strictObject({ ...shareInput, from: sharedAgain, draft: z.boolean().optional(), key: retryKey }),
     output: share,
-    errors: ['not-found', 'already-there', 'conflict', 'too-large', 'names-unread'],
+    errors: ['not-found', 'one-audience', 'already-there', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.list': {
     http: 'GET /api/v1/shares',
@@ -452,14 +461,15 @@ export const shares = defineMethods({
   },
   'shares.edit': {
     http: 'PATCH /api/v1/shares/{share}',
-    summary: 'Changes a share’s content or policy. New content or a wider policy needs consent again.',
+    summary:
+      'Changes a share’s content or policy. Its audience can only narrow. New content or more permissions need consent again.',
     kind: 'json',
     callers: 'session',
     capability: 'share',
     reads: 'library',
     input: z.strictObject({ share: postId, ...shareInput }),
     output: share,
-    errors: ['not-found', 'conflict', 'too-large', 'names-unread'],
+    errors: ['not-found', 'one-audience', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.confirm': {
     http: 'POST /api/v1/shares/{share}/confirm',
@@ -470,7 +480,7 @@ export const shares = defineMethods({
     reads: 'library',
     input: z.strictObject({ share: postId, policy: policyInput.optional(), digest: digest.optional() }),
     output: share,
-    errors: ['not-found', 'conflict'],
+    errors: ['not-found', 'one-audience', 'conflict'],
   },
   'shares.revoke': {
     http: 'DELETE /api/v1/shares/{share}',

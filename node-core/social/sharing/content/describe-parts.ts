@@ -1,45 +1,28 @@
 /** Describes the parts that a user has collected, and suggests a heading for each. Nothing here is sent unless the caller passes it on. */
+
 import { MAX_HEADING_LENGTH, type PartDescription } from '../../../contract/api/social/shares.ts'
 import type { Message } from '../../../contract/content.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../../contract/ids.ts'
 import { assistantName, sharedModel } from '../../../contract/library/assistant-name.ts'
 import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
-import { isSlight, isWeakTitle, titleLineOf } from '../../../contract/library/title.ts'
+import { isWeakTitle } from '../../../contract/library/title.ts'
 import { decoded } from '../../../contract/method.ts'
 import { isSaid } from '../../../contract/social/turns.ts'
 import { TITLE_WITHIN } from '../../../library/conversations/index.ts'
-import { stripMarkdown } from '../../../text/strip-markdown.ts'
 import { clip } from '../rules/excerpt.ts'
+import { questionIn } from '../rules/titles-follow-text.ts'
 import { type AccountCall, conversationOf, type LibraryReads, selectUnits } from './select.ts'
 import { titleWithin } from './title.ts'
 
 const excerpt = { characters: 400, units: 20 }
 /** How far to look back from a passage for its prompt. */
 const UNITS_BEFORE = 200
-/** A shorter sentence, such as “Can you help?”, needs the ones before it. */
-const SHORTEST_QUESTION = 30
-
 /** A short follow-up such as “Thanks, make it shorter” does not say what its answer is about. Only English ones are recognized. */
 const refersBack =
   /^(?:thanks?|yes|no|ok(?:ay)?|sounds|perfect|great|brilliant|and|also)\b|\b(?:it|this|that|these|those|them|him|her|again|more|other)\b/i
 
 const SHORT_FOLLOW_UP = 60
-const courtesy = /^(?:Thank(?:s| you)|Yes(?: please)?|H(?:ey|i|ello)(?: \p{L}+)?|Great|Brilliant|Perfect)[.,!]+\s+(?=\p{Lu})/u
-/** Pasted text, such as a letter, starts in this line and continues in the next. */
-const openQuotation = /(?:^|\s)["“„«][^"“”»]*$/
-
-/** A prompt's first line, or else a question in that line. The text is never cut, because half a secret would not be detected. */
-function questionIn(prompt: string): string | undefined {
-  const written = titleLineOf(prompt)?.replace(courtesy, '') ?? ''
-  const line = written.length <= 10 * MAX_HEADING_LENGTH ? stripMarkdown({ text: written, marks: [] }).text.trim() : ''
-  if (line.length <= MAX_HEADING_LENGTH && !openQuotation.test(line)) return isSlight(line) ? undefined : line
-  return line
-    .replace(openQuotation, '')
-    .split(/(?<=\p{Ll}{3}[.!?؟])\s+|(?<=[。？])/u)
-    .find((one) => /[?؟？]$/.test(one) && one.length >= SHORTEST_QUESTION && one.length <= MAX_HEADING_LENGTH)
-}
-
 /** The prompt as a share would hold it: with the user's edits, and without what a program added. */
 async function questionOf(library: LibraryReads, call: AccountCall, prompt: MessageId): Promise<string | undefined> {
   const selected = await selectUnits(library, call, { items: [prompt] }).catch(ignoreErrors('too-large'))

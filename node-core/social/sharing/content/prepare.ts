@@ -7,6 +7,7 @@ import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors
 import type { Did, MessageId } from '../../../contract/ids.ts'
 import { closedPosts } from '../../../contract/scope.ts'
 import { chosenRange, highlightIn } from '../../../contract/social/highlight.ts'
+import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostContent } from '../../../contract/social/post.ts'
 import type { SharePackage } from '../../../contract/social/share-package.ts'
 import { scopedId } from '../../../crypto/scoped-id.ts'
@@ -14,6 +15,7 @@ import { quotedText } from '../rules/excerpt.ts'
 import { chooseHighlight } from '../rules/highlight.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
 import { revealedBetween, withRevealed } from '../rules/still-hidden.ts'
+import { followText, typedChoices } from '../rules/titles-follow-text.ts'
 import { closedSourcesOf } from '../store/check-before-leaving.ts'
 import { shares } from '../store/collections.ts'
 import { hidesPersonal } from '../store/hidden-words.ts'
@@ -25,7 +27,7 @@ import { creditedPost } from './credit.ts'
 import { chooseVersions } from './document-versions.ts'
 import { countNotUnderstood, notUnderstoodIn } from './not-understood.ts'
 import { ownTitle } from './own-words.ts'
-import { type AccountCall, conversationOf, selectUnits, type Unit } from './select.ts'
+import { type AccountCall, conversationOf, type Selection, selectUnits, type Unit } from './select.ts'
 import type { ContentServices } from './services.ts'
 import { versionOfSource } from './source-version.ts'
 import { summaryUnits } from './summary.ts'
@@ -47,6 +49,12 @@ export const changesContent = (given: ShareSource): boolean =>
 
 const hashOf = (units: readonly Unit[]): string =>
   scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
+
+/** The texts that the user has left out or corrected, and those that readers have now. */
+const takenOut = ({ removed, edits }: Selection, previous: PostContent | undefined): string[] => [
+  ...[...removed, ...(previous?.units.filter((unit) => !isPartHeading(unit)) ?? [])].map(({ text }) => text),
+  ...edits.map((note) => note.edits?.original ?? ''),
+]
 
 /** A person's find keeps its id when a surname turns up later, so the spellings count too. */
 export const fingerprintOf = ({ id, text, forms = [] }: Redaction): string =>
@@ -86,7 +94,19 @@ export async function privateQuoteOf(
     : { circles: post?.circle ? [post.circle.id] : [], people: post ? [post.author] : [] }
 }
 
+export interface Prepared
+  extends Composed,
+    Pick<Snapshot, 'source' | 'selection'>,
+    Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood' | 'messageIds' | 'sources' | 'versions' | 'gainsResults'> {
+  /** Set if the content was selected from the conversation as it is now. */
+  version?: string | undefined
+  /** For each unit that the user has edited: its text before the first edit. */
+  originals?: ReadonlyMap<string, string>
+}
+
 interface PrepareOptions {
+  /** The whole content that readers have now. */
+  previous?: PostContent | undefined
   textsOnly?: boolean
   keepsTitle?: boolean
   isPreviewed?: boolean
@@ -103,21 +123,9 @@ export async function prepare(
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-  { textsOnly = false, keepsTitle = false, isPreviewed = false, until }: PrepareOptions = {},
-): Promise<
-  Composed &
-    Pick<Snapshot, 'source' | 'selection'> &
-    Pick<
-      SharePreview,
-      'omitted' | 'parts' | 'steps' | 'notUnderstood' | 'messageIds' | 'sources' | 'versions' | 'gainsResults'
-    > & {
-      /** Set if the content was selected from the conversation as it is now. */
-      version?: string | undefined
-      /** For each unit that the user has edited: its text before the first edit. */
-      originals?: ReadonlyMap<string, string>
-    }
-> {
-  const source = { ...old?.source, ...definedFields(given) }
+  { textsOnly = false, keepsTitle = false, isPreviewed = false, until, previous = old?.content }: PrepareOptions = {},
+): Promise<Prepared> {
+  const source = { ...(old && typedChoices(old)), ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
   if (credited) source.quote = credited
   // The setting is copied, so that turning it off later reveals nothing in an edit.
@@ -133,7 +141,6 @@ export async function prepare(
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
-  const { title } = (keepsTitle ? old?.selection : pinned) ?? selected
   const quote =
     source.quote === old?.source.quote || !source.quote
       ? old?.content.quote
@@ -151,8 +158,14 @@ export async function prepare(
   const shown = isAsShown ? await asShown(deps.library, call, kept, all) : undefined
   const unsplit = await unsplitTexts(deps.library, call, kept)
   const sent = kept.filter(({ file }) => !file || source.attachments !== false)
-  // The first conversation's title would misname the parts of the others.
-  const isCollection = Boolean(source.headings?.length) && new Set(source.items?.map(conversationOf)).size > 1
+  const { title: earlierTitle } = (keepsTitle ? old?.selection : pinned) ?? selected
+  const { title, headings } = followText(
+    { title: earlierTitle, headings: source.headings },
+    { shared: sent, takenOut: takenOut(selected, previous) },
+  )
+  if (headings) source.headings = headings
+  // The first conversation's title would misname the parts of the others. A post that gains parts keeps the title that it has.
+  const isCollection = !old?.content.title && Boolean(headings?.length) && new Set(source.items?.map(conversationOf)).size > 1
   const composed = await compose(
     {
       units: shown?.units ?? kept,
@@ -251,18 +264,19 @@ export async function prepareEdit(
   given: ShareSource,
   share: StoredShare | undefined,
   isPreviewed = false,
-): ReturnType<typeof prepare> {
+): Promise<Prepared> {
   const old = share?.snapshot
   try {
     if (share && !share.draft) await requireOpenSources(deps, call.account, share)
     const source = old && !isPreviewed ? await stillHiding(deps, call, given, share.id, old) : given
-    return await prepare(deps, call, source, old, { isPreviewed })
+    const previous = old && (await wholeOf(deps, call.account, share.id, old).catch(ignoreErrors()))?.content
+    return await prepare(deps, call, source, old, { isPreviewed, previous })
   } catch (error) {
     const isTextEdit = Object.entries(definedFields(given)).every(
       ([name, value]) => textFields.has(name) || isDeepStrictEqual(value, old?.source[name as keyof ShareSource]),
     )
     if (!old || !isTextEdit || !isVivimError(error, 'conflict', 'not-found', 'private-conversation')) throw error
-    const source = { ...old.source, ...definedFields(given) }
+    const source = { ...typedChoices(old), ...definedFields(given) }
     const stored = await deps.openPackage(call.account, { id: share.id, author: call.account }, old.package)
     const composed = await recompose(
       stored,

@@ -1,4 +1,5 @@
 /** Decides what an update selects from the library. */
+
 import { PART_KNOWN, type UpdateChoices } from '../../../contract/api/social/share-updates.ts'
 import {
   MAX_HEADING_LENGTH,
@@ -11,6 +12,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { MessageId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
 import type { Snapshot } from '../rules/share-record.ts'
+import { typedChoices } from '../rules/titles-follow-text.ts'
 import { type AccountCall, conversationOf, type LibraryReads, selectUnits } from './select.ts'
 
 interface Plan extends Pick<Snapshot, 'source' | 'selection'> {
@@ -67,15 +69,17 @@ async function withParts(
   const { items: picked = [] } = source
   const after = continuedAfter(old)
   // Updates extend picked messages only in a share of one conversation. Turn the messages that they added into items, to keep them.
-  const shared = after ? (await selectUnits(library, call, source, after, until)).shared.flat() : []
-  const continued = [...new Set(shared.flatMap(({ id, message }) => (isWithin(id, picked) ? [] : message)))]
+  const shared = after || !source.headings?.length ? (await selectUnits(library, call, source, after, until)).shared.flat() : []
+  const continued = after ? [...new Set(shared.flatMap(({ id, message }) => (isWithin(id, picked) ? [] : message)))] : []
   const held = [...picked, ...continued]
   const added = parts.flatMap((part) => part.items)
   if (added.some((item) => isWithin(item, held))) throw new VivimError('bad-request', PART_KNOWN)
   const { title = '' } = old.content
+  // A title that the user did not type makes a heading that follows the text too.
+  const from = source.title === undefined ? shared[0]?.message : undefined
   const earlier = source.headings?.length
     ? source.headings
-    : [{ items: picked, text: title.length > MAX_HEADING_LENGTH ? '' : title }]
+    : [{ items: picked, text: title.length > MAX_HEADING_LENGTH ? '' : title, ...(from && { from }) }]
   const headings = [
     ...earlier.map((part, at) => (at === earlier.length - 1 ? { ...part, items: [...part.items, ...continued] } : part)),
     ...parts,
@@ -84,15 +88,14 @@ async function withParts(
   if (headings.length > MAX_PARTS) throw new VivimError('too-large', `A share can have ${MAX_PARTS} parts.`)
   if (items.length > MAX_ITEMS) throw new VivimError('too-large', `A share can be made from ${MAX_ITEMS} items.`)
   return {
-    // Parts of several conversations have no default title.
-    source: { ...source, items, headings, title: source.title ?? (title && selection.title) ?? '' },
+    source: { ...source, items, headings },
     selection: { ...selection, end: undefined, pastEnd: undefined },
     until: after ? [] : until,
   }
 }
 
 export async function planUpdate(library: LibraryReads, call: AccountCall, old: Snapshot, choices: UpdateChoices): Promise<Plan> {
-  const source = await sourceOf(library, call, old.source, choices)
+  const source = await sourceOf(library, call, typedChoices(old), choices)
   if (choices.newMessages !== false && !choices.add) return { source, selection: { ...old.selection, pastEnd: true } }
   const plan = { source, selection: old.selection, until: await lastsOf(library, call, old) }
   return choices.add ? await withParts(library, call, old, plan, choices.add) : plan

@@ -1,15 +1,8 @@
 /** The title of a share. */
-import type { Message } from '../../../contract/content.ts'
-import { subjectOf } from '../../../contract/library/title.ts'
-import { isFromPrompt, titleFromAnswers } from '../../../library/conversations/index.ts'
 
-interface SharedText {
-  role: string
-  kind: string
-  text: string
-}
-/** A line is never cut, because half a secret would not be detected. */
-const MAX_LINE = 100
+import type { Message } from '../../../contract/content.ts'
+import { isFromPrompt, titleFromAnswers } from '../../../library/conversations/index.ts'
+import { type SharedText, titleFrom } from '../rules/titles-follow-text.ts'
 
 /**
  * A title that was derived from a prompt or an answer quotes it. If the share leaves those words out, its own first prompt names it instead.
@@ -24,7 +17,5 @@ export async function titleWithin(
   if (shared.some(({ text }) => text.includes(quoted))) return title
   const messages = await opening()
   if (!isFromPrompt(title, messages) && title !== titleFromAnswers(messages)) return title
-  const prompts = shared.filter(({ role, kind }) => role === 'user' && (kind === 'prose' || kind === 'heading'))
-  const line = subjectOf(prompts.map(({ text }) => text).join('\n'))
-  return line && line.length <= MAX_LINE ? line : undefined
+  return titleFrom(shared)
 }

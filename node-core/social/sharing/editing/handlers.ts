@@ -21,9 +21,11 @@ import { previewOf, privateQuoteOf, wholeOf } from '../content/prepare.ts'
 import type { AccountCall } from '../content/select.ts'
 import { warmUp } from '../content/warm-up.ts'
 import { clip } from '../rules/excerpt.ts'
+import { chooseHighlight } from '../rules/highlight.ts'
 import { unitedSource } from '../rules/merge-choices.ts'
 import { decide, mapActions } from '../rules/policy.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
+import { typedChoices } from '../rules/titles-follow-text.ts'
 import { deliveryOf, noRecipientsOf, notToldOf } from '../sending/delivery-state.ts'
 import type { Publish } from '../sending/publisher.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from '../store/access.ts'
@@ -33,6 +35,7 @@ import { findStakeholders } from './resolve-audience.ts'
 import { editableShare, revokeShare, type ShareChange, saveShare } from './save-share.ts'
 import { savedTextsIn } from './saved-copies.ts'
 import type { EditingServices } from './services.ts'
+import { prepareAgain } from './share-again.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
 
 function summaryOf({ content, highlight }: Snapshot): string {
@@ -131,9 +134,13 @@ export function shareHandlers(
   }
 
   const handlers: Omit<Handlers<typeof methods>, 'shares.file'> = {
-    async 'shares.preview'({ share, ...given }, call) {
+    async 'shares.preview'({ share, from, ...given }, call) {
+      if (share && from) throw new VivimError('bad-request', 'Give either `share` or `from`.')
       const old = share ? await editableShare(deps, call.account, share) : undefined
-      const { content, digest, files, omitted, parts, steps, source, ...found } = await previewOf(deps, call, given, old)
+      const again = from && (await prepareAgain(deps, call, given, await editableShare(deps, call.account, from)))
+      const { content, digest, files, omitted, parts, steps, source, ...found } = again
+        ? { ...again, highlight: chooseHighlight(again, given, again.earlier) }
+        : await previewOf(deps, call, given, old)
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
       const saved = await savedTextsIn(deps, call, source)
@@ -200,6 +207,8 @@ export function shareHandlers(
     },
     'shares.create': ({ draft = false, key, ...change }, call) =>
       once(call.account, key, {
+        // A retry may have waited for the name model in another way, or have a newer preview.
+        input: { ...change, draft, nameModel: undefined, digest: undefined },
         create: (made) => save(call, { ...change, draft }, undefined, made),
         async find(id) {
           await requireOpenPosts(call.scope, id)
@@ -241,7 +250,9 @@ export function shareHandlers(
     async 'shares.get'({ share }, { account, scope }) {
       const access = await find(account, share, forOwner)
       await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
-      const { source: own = {}, digest = '', highlight } = access.share.snapshot ?? {}
+      const { snapshot } = access.share
+      const { digest = '', highlight } = snapshot ?? {}
+      const own = snapshot ? typedChoices(snapshot) : {}
       // An edit that starts from these choices must not lift what another computer hid.
       const source = (access.share.unapplied ?? []).reduce(unitedSource, own)
       const histories = await Promise.all(

@@ -10,14 +10,24 @@ import { chosenRange } from '../../../contract/social/highlight.ts'
 import type { ConsentRule, Policy } from '../../../contract/social/policy.ts'
 import type { PostContent } from '../../../contract/social/post.ts'
 import { madeIn } from '../../../contract/social/post-made.ts'
+import type { SharePackage } from '../../../contract/social/share-package.ts'
 import { extentOf } from '../../../contract/social/turns.ts'
 import { isDid } from '../../../network/delivery/index.ts'
 import type { Query } from '../../../ports/storage.ts'
-import { changesContent, fingerprintOf, prepare, prepareEdit, requireOpenSources, wholeOf } from '../content/prepare.ts'
+import {
+  changesContent,
+  fingerprintOf,
+  type Prepared,
+  prepare,
+  prepareEdit,
+  requireOpenSources,
+  wholeOf,
+} from '../content/prepare.ts'
 import { type AccountCall, requireShareable } from '../content/select.ts'
 import { excerptOf } from '../rules/excerpt.ts'
 import { chooseHighlight } from '../rules/highlight.ts'
 import { postIdOf } from '../rules/messages.ts'
+import { requireAudienceChange } from '../rules/one-audience.ts'
 import { hasAudience, isWithin, mergePolicies, ownerOnly } from '../rules/policy.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
 import { withEdit } from '../rules/unit-edits.ts'
@@ -31,8 +41,9 @@ import { awaitsCheck } from '../store/restore-hold.ts'
 import type { AccessServices } from '../store/services.ts'
 import { quoteEndOf, removeWiderQuotes } from './quotes.ts'
 import { circleEpochs, findStakeholders, resolvePolicy } from './resolve-audience.ts'
-import { requireSavedAudiences } from './saved-copies.ts'
+import { limitToOriginals } from './saved-copies.ts'
 import type { EditingServices } from './services.ts'
+import { choicesOf, prepareAgain } from './share-again.ts'
 
 const MAX_DRAFTS = 200
 
@@ -41,13 +52,15 @@ export interface ShareChange extends ShareSource {
   rule?: ConsentRule | undefined
   digest?: string | undefined
   guestReplies?: boolean | undefined
+  /** The share that a new one repeats. */
+  from?: string | undefined
   draft: boolean
   /** An invite leads to the share, so its policy need not name anyone yet. */
   hasInvite?: boolean
 }
 
 /** `queries` must be committed with the snapshot. */
-interface TakenSnapshot {
+export interface TakenSnapshot {
   snapshot: Snapshot
   queries?: Query[]
 }
@@ -72,7 +85,7 @@ export async function snapshotOf(
   deps: Pick<EditingServices, 'context' | 'openPackage' | 'people' | 'unchanged'>,
   account: Did,
   { id, created, snapshot: old }: StoredShare,
-  prepared: Awaited<ReturnType<typeof prepare>>,
+  prepared: Prepared & { earlier?: Pick<SharePackage, 'content' | 'highlight'> },
   given: ShareSource,
   unitBytes?: number,
 ): Promise<TakenSnapshot> {
@@ -83,7 +96,7 @@ export async function snapshotOf(
   await deps.unchanged.note(account, id, prepared)
   // Without the earlier text, readers drop the quotations of it.
   const before = old && (await wholeOf(deps, account, id, old).catch(ignoreErrors()))
-  const highlight = chooseHighlight(prepared, given, before)
+  const highlight = chooseHighlight(prepared, given, before ?? prepared.earlier)
   const range = chosenRange(highlight)
   if (old?.digest === digest && isDeepStrictEqual(range, before?.highlight)) return { snapshot: { ...old, source, selection } }
   const profile = await deps.people.profileOf(account)
@@ -180,14 +193,17 @@ export async function saveShare(
   taken?: TakenSnapshot,
 ): Promise<{ id: string; published?: Access | undefined }> {
   const { account } = call
-  const { policy: givenPolicy, rule: givenRule, digest, draft, hasInvite = false, guestReplies, ...source } = change
+  const { policy: givenPolicy, rule: givenRule, digest, draft, hasInvite = false, guestReplies, from, ...source } = change
   const records = deps.context.records(account)
   const old = existing ?? blankShare(deps, account)
   const { id } = old
   requireApplied(old)
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
-  const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
+  const model = from === undefined ? undefined : await editableShare(deps, account, from)
+  const chosen = model ? choicesOf(model, deps.context.clock.now()) : old
+  const policy = await resolvePolicy(deps, account, chosen.policy, model ? { public: false, ...givenPolicy } : givenPolicy)
+  requireAudienceChange(old.policy, policy, draft ? 'draft' : old.draft ? 'sending' : 'sent')
   // A sent share of a private or deleted conversation can be narrowed, but reaches nobody new.
   // An update is checked again, because preparing it takes a while.
   if (old.draft) await requireShareable(deps.library, call, (taken ?? old).snapshot?.source.items)
@@ -198,14 +214,19 @@ export async function saveShare(
   const awaitsMembers =
     !draft && (await settleOrDefer(deps, account, { id, isUnsent: old.draft && !hasInvite, circles: policy.circles }))
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
-  const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, call, old, source, Boolean(digest)))
+  const { snapshot, queries = [] } =
+    taken ??
+    (model
+      ? await snapshotOf(deps, account, old, await prepareAgain(deps, call, source, model), source)
+      : await takeSnapshot(deps, call, old, source, Boolean(digest)))
   if (digest && digest !== snapshot.digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
-  const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)
+  const rule =
+    givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : chosen.rule)
   const sameTerms = !old.draft && snapshot.digest === old.snapshot?.digest && rule === old.rule
   const owner = deps.context.accountOf(account)
   const project = draft ? undefined : await deps.projectLinks.forShare(owner, snapshot.source.items ?? [], policy.circles)
-  const share: StoredShare = {
+  const wanted: StoredShare = {
     ...old,
     ...(project && { project: project.link }),
     // Sending a draft from a backup is a new decision, which a restore's hold does not concern.
@@ -224,10 +245,10 @@ export async function saveShare(
   // A draft's mentions are not looked up: the look-up itself would send text to a host that the draft's writer chose.
   if (!draft && (!sameTerms || source.stakeholders)) {
     const { content } = await wholeOf(deps, account, id, snapshot)
-    Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
+    Object.assign(wanted, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
+  const share = await limitToOriginals(deps, call, wanted, old, hasInvite)
   if (existing && leavesLater(share) && (await closedSourcesOf(deps, account, share)).hasDeleted) share.keptAfterDeletion = true
-  await requireSavedAudiences(deps, call, share, old, hasInvite)
   await removeWiderQuotes(deps, account, old, policy)
   const blocked = old.draft && !draft ? await blockedReaders(deps, account) : []
   function store(batch: RecordBatch): void {

@@ -13,7 +13,7 @@ import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
-import { fingerprintOf, prepare, requireOpenSources, wholeOf } from '../content/prepare.ts'
+import { fingerprintOf, type Prepared, prepare, requireOpenSources, wholeOf } from '../content/prepare.ts'
 import type { AccountCall } from '../content/select.ts'
 import { planUpdate } from '../content/select-update.ts'
 import { versionOfSource } from '../content/source-version.ts'
@@ -114,30 +114,23 @@ export async function prepareUpdate(
   const old = updatable(share)
   await requireOpenSources(deps, account, share)
   const { source, selection, until } = await planUpdate(deps.library, call, old, choices)
-  const prepareWith = (title: string | undefined): ReturnType<typeof prepare> =>
-    prepare(
-      deps,
-      call,
-      { ...source, title, nameModel: choices.nameModel },
-      { ...old, source, selection },
-      { keepsTitle: true, until },
-    ).catch((error: unknown) => {
-      if (!isVivimError(error, 'too-large')) throw error
-      throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
-    })
   const stored =
     old.content.attachments.length > 0
       ? await deps.openPackage(account, { id, author: account }, old.package)
       : { ...(await wholeOf(deps, account, id, old)), files: [] }
   const before = stored.content
-  // The title is checked as it was written, because its finds recur in the text and have the first numbers.
-  let { title } = source
-  let prepared = await prepareWith(title)
-  // An update's preview does not show the title, so the update must reveal nothing there.
-  if (revealsMore(prepared.content.title, before.title)) {
-    title = before.title ?? ''
-    prepared = await prepareWith(title)
-  }
+  const prepareNow = (): Promise<Prepared> =>
+    prepare(
+      deps,
+      call,
+      { ...source, nameModel: choices.nameModel },
+      { ...old, source, selection },
+      { keepsTitle: true, until, previous: before },
+    ).catch((error: unknown) => {
+      if (!isVivimError(error, 'too-large')) throw error
+      throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
+    })
+  let prepared = await prepareNow()
   // A word stays hidden although the turn that gave it away is gone, unless the user has chosen to show it.
   const shown = [...prepared.redactions, ...prepared.uncertain]
     .filter((find) => choices.keep?.includes(find.id))
@@ -150,7 +143,7 @@ export async function prepareUpdate(
   const revealed = revealedByUpdate(...sides(prepared)).filter((text) => !shown.includes(text))
   if (revealed.length > 0) {
     source.redact = withRevealed(source, revealed)
-    prepared = await prepareWith(title)
+    prepared = await prepareNow()
   }
   const { added, removed, isExtension, corrections } = differenceOf(...sides(prepared))
   const corrected = new Set(corrections.map(({ after }) => after))
@@ -164,12 +157,15 @@ export async function prepareUpdate(
   const hasNewVersion = added.some(
     ({ kind, name }) => kind === 'artifact' && before.units.some((unit) => unit.kind === kind && unit.name === name),
   )
+  const title = { before: before.title ?? '', after: prepared.content.title ?? '' }
+  const isRetitled =
+    revealsMore(title.after, title.before) || (prepared.selection.title !== old.selection.title && title.after !== title.before)
   const needsReview: Record<PauseReason, boolean> = {
     // A list that reached its size limit may omit a new find, so it counts as having one.
     redaction: redactions.length > 0 || isFull.redactions,
     uncertain: uncertain.length > 0 || isFull.uncertain || whyUnread(prepared.nameModel) !== undefined,
     file: files.length > 0,
-    changed: !isExtension || hasNewVersion,
+    changed: !isExtension || hasNewVersion || isRetitled,
     ...standingReasons(share),
     'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
@@ -186,7 +182,7 @@ export async function prepareUpdate(
   const isInUpdate = ({ id, text, applied }: (typeof prepared.otherWords)[number]): boolean =>
     applied ? !!choices.accept?.includes(id) : addedText.includes(text.normalize().toLowerCase())
   // Saving also notes that the user has seen what was not understood.
-  const isEmpty = added.length + removed.length === 0 && !needsReview['not-understood']
+  const isEmpty = added.length + removed.length === 0 && !isRetitled && !needsReview['not-understood']
   if (isEmpty && isPlainComparison(choices)) await deps.unchanged.note(account, id, prepared)
   return {
     preview: {
@@ -207,9 +203,10 @@ export async function prepareUpdate(
       versions: prepared.versions,
       notUnderstood: needsReview['not-understood'] ? prepared.notUnderstood : undefined,
       removed,
+      ...(isRetitled && { title }),
       turns: countTurns(news),
       messages: countMessages(news),
-      removedTurns: countTurns(removed),
+      removedTurns: countTurns(removed.filter((unit) => !isPartHeading(unit))),
       corrections: corrections.map((one) => ({
         unit: one.unit,
         removed: removed.indexOf(one.before),
@@ -222,7 +219,7 @@ export async function prepareUpdate(
       const isGrowing = !policy.public && !until && conversationOf(old) !== undefined
       const taken = await snapshotOf(deps, account, share, prepared, {}, isGrowing ? GROWING_EXCERPT_BYTES : undefined)
       const { snapshot } = taken
-      if (isExtension && digest !== old.digest) {
+      if (isExtension && !isRetitled && digest !== old.digest) {
         const hasBase = needsPackage(old) && needsPackage(snapshot) && policy.maxViews === null
         const addition = hasBase ? await deps.additions.make(account, id, old.package, snapshot.package) : undefined
         snapshot.extends = { base: old.package.blob, addition }

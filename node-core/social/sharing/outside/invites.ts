@@ -1,4 +1,5 @@
 /** Invites that lead to a share. */
+
 import type { shareInvites } from '../../../contract/api/social/share-invites.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -6,6 +7,7 @@ import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { revokeShare, saveShare } from '../editing/save-share.ts'
 import type { Receiver } from '../receiving/receive.ts'
+import { requireOneAudience } from '../rules/one-audience.ts'
 import { canonicalPolicy, isWithin } from '../rules/policy.ts'
 import { markDue, type Publish } from '../sending/publisher.ts'
 import { shares } from '../store/collections.ts'
@@ -51,7 +53,8 @@ export function shareInviteHandlers(deps: OutsideServices, { publish, receiver, 
       const { account } = call
       if (policy.public)
         throw new VivimError('bad-request', 'A public share needs no invite. Invite the person as a friend instead.')
-      const circles = [...(policy.circles ?? []), ...(circle ? [circle] : [])]
+      const circles = [...new Set([...(policy.circles ?? []), ...(circle ? [circle] : [])])]
+      requireOneAudience({ public: false, circles, people: [] }, !circle)
       // The share is a draft until the invite exists, because a new member gets only what was shared after their invite.
       const { id } = await saveShare(deps, call, { ...change, policy: { ...policy, circles }, draft: true })
       await using undo = new AsyncDisposableStack()

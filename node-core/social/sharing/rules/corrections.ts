@@ -1,13 +1,16 @@
 /** Finds what an update changes, and which of that comes from the user's edits of shared text. Pure. */
+
 import { hash } from 'node:crypto'
 import { diffArrays } from 'diff'
 import type { UnitId } from '../../../contract/ids.ts'
+import { isPartHeading } from '../../../contract/social/parts.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { compareUnits, type Difference, isSame, MAX_EDIT_LENGTH, revealedIn, STAND_IN } from './compare-units.ts'
 import { revealedBetween, type Version } from './still-hidden.ts'
 
 interface Correction {
-  unit: UnitId
+  /** Absent for a heading, which follows a corrected question. */
+  unit?: UnitId
   before: PostUnit
   after: PostUnit
   /** The texts from which `before` may have been made. */
@@ -39,6 +42,11 @@ function correctionsIn(shared: readonly PostUnit[], now: readonly PostUnit[], ed
     if (removed) continue
     for (const after of value) {
       const id = unitIds[at++]
+      const [heading] = gone
+      if (added && isPartHeading(after) && heading && isPartHeading(heading)) {
+        gone.shift()
+        found.push({ before: heading, after, sources: [] })
+      }
       if (!added || !id) continue
       const before = gone.shift()
       if (before?.role !== after.role || after.kind === 'attachment' || !messages.has(messageOf(id))) continue

@@ -15,7 +15,7 @@ const fileIds = ({ files }: Contents): string[] => files.map((bytes) => hash('sh
 /** Text without its stand-ins, for comparing. Their numbers differ between versions that leave out different units. */
 const plain = (text = ''): string => text.split(STAND_IN).join('\0')
 
-/** `own` without the units and files that `other` lacks. Both must hide the same words. */
+/** `own` without the title, units and files that `other` lacks. Both must hide the same words. */
 export function commonContents(own: Contents, other: Contents): Contents {
   const [ownFiles, otherFiles] = [fileIds(own), fileIds(other)]
   const keysOf = ({ content }: Contents, files: readonly string[]): string[] =>
@@ -44,6 +44,8 @@ export function commonContents(own: Contents, other: Contents): Contents {
   return {
     content: {
       ...own.content,
+      // A title that only one version has may repeat what the other has taken out.
+      title: plain(own.content.title) === plain(other.content.title) ? own.content.title : undefined,
       units: shared.map((unit) =>
         unit.attachment === undefined ? unit : { ...unit, attachment: kept.indexOf(unit.attachment) },
       ),

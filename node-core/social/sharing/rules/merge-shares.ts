@@ -52,6 +52,7 @@ export const shareRule: TrackingRule<StoredShare> = {
       policy: mergePolicies(older.policy, newer.policy),
       guestReplies: older.guestReplies && newer.guestReplies,
       epochs,
+      holdsCopy: older.holdsCopy || newer.holdsCopy,
       rule: mergeRules(older.rule, newer.rule),
       stakeholders: [...new Map([...older.stakeholders, ...newer.stakeholders].map((one) => [one.id, one])).values()],
     }

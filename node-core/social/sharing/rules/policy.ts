@@ -45,7 +45,6 @@ export const hasAudience = (policy: Policy): boolean =>
   policy.public || policy.link || policy.circles.length + policy.people.length > 0
 
 const deny = (reason: DenialReason): Decision => ({ allowed: false, reason })
-/** These make a copy, which would outlast a view limit. */
 const circleActionOf = {
   view: 'view',
   save: 'view',

@@ -86,6 +86,8 @@ export const storedShare = z.object({
   epochs: z.record(circleId, count),
   /** People who may read the share as members of its circles, although they joined after it was made. */
   lateMembers: z.array(did).optional(),
+  /** It holds text from another member's post, so it reaches only the members who have that post. See `copy-limits.ts`. */
+  holdsCopy: z.boolean().optional(),
   /** When the quoted post expires, and the quote with it. */
   quoteExpires: time.optional(),
   project: projectLink.optional(),

@@ -10,6 +10,7 @@ import { type ConsentAnswer, type Permissions, rolePermissions } from '../../../
 import type { PackageRef, StoredPost } from '../../../contract/social/post.ts'
 import { scopedId } from '../../../crypto/scoped-id.ts'
 import type { Roster } from '../../circles/index.ts'
+import { readersPermissions } from '../rules/copy-limits.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from '../rules/policy.ts'
 import type { Progress } from '../rules/progress.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
@@ -130,7 +131,9 @@ export async function accessOf(deps: AccessServices, account: Did, share: Stored
       roster && mayShareTo(roster, account) && !hasLeft(share, roster, account) ? roster : [],
     ),
     facts: {
-      policy: policy.public ? policy : { ...policy, except: [...policy.except, ...madeDuringBlockOf] },
+      policy: policy.public
+        ? policy
+        : { ...policy, except: [...policy.except, ...madeDuringBlockOf], permissions: readersPermissions(policy) },
       stage: share.snapshot ? (share.draft ? 'draft' : stage) : 'revoked',
       views: policy.maxViews === null ? 0 : ((await records.get(viewCounts, id)) ?? 0),
       // A clock in doubt may close a share early, but never opens one.
@@ -152,6 +155,8 @@ export async function viewerOf(
 export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
   const memberships = rosters.flatMap(({ id: circle, members, invited, phones, grants, history }) => {
     const phone = phones.get(id)
+    // Neither a phone nor someone who was given the owner's earlier posts has another member's original.
+    if (phone && share.holdsCopy) return []
     if (phone)
       return { circle, role: 'member' as const, joinedLater: !history && share.created < phone.since && phone.share !== share.id }
     const member = members.get(id) ?? invited.get(id)
@@ -160,7 +165,9 @@ export function knownViewer({ account, share, rosters }: Access, id: string, isB
     const isGranted =
       share.lateMembers?.some((who) => who === id) ||
       (grant !== undefined && share.created >= grant.from && epoch <= grant.lastEpoch)
-    return member ? { circle, role: member.role, joinedLater: !history && member.since > epoch && !isGranted } : []
+    return member
+      ? { circle, role: member.role, joinedLater: !history && member.since > epoch && (!isGranted || !!share.holdsCopy) }
+      : []
   })
   return { id, memberships, isOwner: id === account, isBlocked }
 }

@@ -1,7 +1,10 @@
 /** Shows an update's changes to the text that readers already have. */
+
 import { diffWords } from 'diff'
 import { useMemo } from 'react'
 import type { UpdatePreview } from '../../../../node-core/contract/api/social/share-updates.ts'
+import { headingLine, isPartHeading } from '../../../../node-core/contract/social/parts.ts'
+import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { countMessages } from '../../../../node-core/contract/social/turns.ts'
 import { plainLine } from '../../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -33,20 +36,21 @@ function Difference({ before, after }: { before: string; after: string }) {
   )
 }
 
-export function Changes({ preview: { content, corrections, removed } }: { preview: UpdatePreview }) {
+const shownText = (unit: PostUnit | undefined): string =>
+  unit && isPartHeading(unit) ? headingLine(unit) : (unit?.text.trim() ?? '')
+
+export function Changes({ preview: { content, corrections, removed, title } }: { preview: UpdatePreview }) {
   const text = useText()
+  const titleLabel = text('social.share.title')
   const undone = removed.filter((_, at) => !corrections.some((one) => one.removed === at))
   return (
     <>
-      {corrections.length > 0 && (
+      {(corrections.length > 0 || title) && (
         <section className={css.card} aria-label={text('updates.difference')}>
           <b>{text('updates.difference')}</b>
+          {title && <Difference before={`${titleLabel}: ${title.before}`} after={`${titleLabel}: ${title.after}`} />}
           {corrections.map((one) => (
-            <Difference
-              key={one.added}
-              before={removed[one.removed]?.text.trim() ?? ''}
-              after={content.units[one.added]?.text.trim() ?? ''}
-            />
+            <Difference key={one.added} before={shownText(removed[one.removed])} after={shownText(content.units[one.added])} />
           ))}
           <p className={css.soft}>{text('updates.difference.replies')}</p>
         </section>

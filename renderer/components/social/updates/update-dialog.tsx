@@ -1,4 +1,5 @@
 /** Shows only what an update adds to a share, corrects or removes, and sends it. */
+
 import { useMemo, useState } from 'react'
 import { isUpToDate, shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
 import {
@@ -11,11 +12,13 @@ import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
 import { Button } from '../../button.tsx'
 import { Checkbox, Field } from '../../forms/fields.tsx'
+import { useReturnFocus } from '../../hooks/use-return-focus.ts'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
 import { Pending } from '../controls.tsx'
 import { nameOfHost } from '../links/host-choice.tsx'
 import { useLinkPlan } from '../links/link-options.tsx'
+import { OtherPosts, useOtherPosts } from '../other-posts.tsx'
 import { ReviewDialog, SendButton } from '../review/review-dialog.tsx'
 import { useReview } from '../review/use-review.ts'
 import { Sent, useHandOut } from '../share-result.tsx'
@@ -33,7 +36,23 @@ interface Props {
   sent(): void
 }
 
-export default function UpdateDialog({ share, corrects, part, close, sent }: Props) {
+/** After a correction, offers the same for the conversation's other posts. */
+export default function UpdateDialog(props: Props) {
+  const text = useText()
+  const [other, setOther] = useState<Share>()
+  const [corrected, setCorrected] = useState<readonly string[]>([])
+  const others = useOtherPosts(props.share.id).filter(({ id }) => !corrected.includes(id))
+  useReturnFocus()
+  const share = other ?? props.share
+  if (corrected.includes(share.id))
+    return <OtherPosts posts={others} action={text('updates.correct')} open={setOther} close={props.sent} />
+  const finish = (hasCorrected: boolean): void =>
+    hasCorrected && others.some(({ id }) => id !== share.id) ? setCorrected([...corrected, share.id]) : props.sent()
+  const step = other ? { share, corrects: { hasNews: false }, close: () => setOther(undefined) } : props
+  return <Update key={share.id} {...step} finish={finish} />
+}
+
+function Update({ share, corrects, part, close, finish }: Omit<Props, 'sent'> & { finish(hasCorrected: boolean): void }) {
   const text = useText()
   const audience = useAudienceName(share)
   const isExposed = share.policy.public || share.policy.link
@@ -80,7 +99,8 @@ export default function UpdateDialog({ share, corrects, part, close, sent }: Pro
   const review = useReview({ preview, source: choices, change, isCurrent: isCurrent && previewed === choices })
   const links = useLinkPlan({ policy: share.policy, hasInvite: false, isFollowed: false, share })
   const { sent: result, handOut } = useHandOut(share.link)
-  if (result) return <Sent sent={result} close={sent} />
+  const [hasCorrected, setCorrected] = useState(false)
+  if (result) return <Sent sent={result} close={() => finish(hasCorrected)} />
   return (
     <ReviewDialog
       title={title}
@@ -116,8 +136,9 @@ export default function UpdateDialog({ share, corrects, part, close, sent }: Pro
             failed={() => refetch()}
             done={(saved) => {
               const upload = links.uploadOf(saved, undefined)
+              setCorrected(removes)
               if (upload) handOut({ share: saved, upload })
-              else sent()
+              else finish(removes)
             }}
           />
         </>

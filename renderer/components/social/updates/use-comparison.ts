@@ -19,5 +19,5 @@ export function useComparison(share: string, isGrowing = false): { preview: Upda
 }
 
 /** Undefined without corrections. `hasNews` is true if the conversations have other changes too. */
-export const correctsOf = ({ corrections, turns, removed }: UpdatePreview): { hasNews: boolean } | undefined =>
-  corrections.length > 0 ? { hasNews: turns > 0 || removed.length > corrections.length } : undefined
+export const correctsOf = ({ corrections, title, turns, removed }: UpdatePreview): { hasNews: boolean } | undefined =>
+  corrections.length > 0 || title ? { hasNews: turns > 0 || removed.length > corrections.length } : undefined
