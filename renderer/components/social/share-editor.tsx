@@ -357,7 +357,12 @@ export function Editor(props: EditorProps) {
           )}
           {!hasParts && titleField}
           <More>
-            <PolicyFields policy={policy} change={(next) => choose({ policy: next, invite })} isOnHost={plan.isOnlyOnHost} hasInvite={hasInvite} />
+            <PolicyFields
+              policy={policy}
+              change={(next) => choose({ policy: next, invite })}
+              isOnHost={plan.isOnlyOnHost}
+              hasInvite={hasInvite}
+            />
             <ContentOptions source={source} change={change} />
             <Rare shown={asksConsent}>
               <PeopleField
