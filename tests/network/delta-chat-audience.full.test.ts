@@ -101,7 +101,7 @@ it('keeps posts, edits and replies from a circle’s phones while the circle is 
   await ada.call('feed.reply', { id, text: 'Secret reply' })
   await ada.call('shares.edit', { share: id, comment: 'Secret edit' })
   await ada.call('delivery.retry', {})
-  await share(ada, 'By name', { circles: [circle], people: [friend] })
+  await share(ada, 'By name', { people: [friend] })
   await phone.gets('By name')
   expect([firstLines(await phone.texts()), firstLines(await staying.texts())]).toEqual([['By name'], ['Earlier']])
 

@@ -1,4 +1,5 @@
 /** What each side is shown of long texts, files, timers and shares that become public. Each phone is Delta Chat's real core. */
+
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
@@ -10,6 +11,7 @@ import { soon } from '../kit/mail/nodes.ts'
 import { withPhoneFriends } from '../kit/mail/phone-friends.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { publish, replyTexts } from '../kit/social/feed.ts'
+import { widen } from '../kit/social/widened.ts'
 
 const world = withPhoneFriends()
 const { relays, status, newFriend, quiet } = world
@@ -64,7 +66,8 @@ it('leaves a share on the phone when it becomes public, and keeps the friend’s
   const [{ phone, friend }, { phone: other }] = [await newFriend('Ed'), await newFriend('Flo')]
   const id = await publish(ada, 'Private at first', { people: [friend] })
   const share = await phone.gets('Private at first')
-  await ada.call('shares.edit', { share: id, comment: 'Public now', policy: { public: true } })
+  await widen(ada, id, { public: true })
+  await ada.call('shares.edit', { share: id, comment: 'Public now' })
   expect((await phone.gets('Public now')).id).toBe(share.id)
   await phone.reply(share, 'Between us')
   await soon(() => replyTexts(ada, id)).toEqual(['Between us'])

@@ -173,13 +173,19 @@ describe('a post that two computers change while each is the home node', () => {
     return { desktop, laptop, bo, cy, share, inOrder }
   }
 
-  it.each(['before', 'after'])('is withdrawn from all if it was revoked %s the other computer added a reader', async (when) => {
-    const { desktop, laptop, bo, cy, share, inOrder } = await withPost((bo) => ({ people: [bo.did] }))
-    const revoke = () => laptop.call('shares.revoke', { share })
-    const widen = () => desktop.call('shares.edit', { share, policy: { people: [bo.did, cy.did] } })
-    await (when === 'before' ? inOrder(revoke, widen) : inOrder(widen, revoke))
-    for (const one of [desktop, laptop, bo, cy]) expect(await textsOn(one), one.name).toEqual([])
-  })
+  it.each(['before', 'after'])(
+    'is withdrawn from all if it was revoked %s the other computer lifted an exception',
+    async (when) => {
+      const { desktop, laptop, bo, cy, share, inOrder } = await withPost((bo, cy) => ({
+        people: [bo.did, cy.did],
+        except: [cy.did],
+      }))
+      const revoke = () => laptop.call('shares.revoke', { share })
+      const widen = () => desktop.call('shares.edit', { share, policy: { except: [] } })
+      await (when === 'before' ? inOrder(revoke, widen) : inOrder(widen, revoke))
+      for (const one of [desktop, laptop, bo, cy]) expect(await textsOn(one), one.name).toEqual([])
+    },
+  )
 
   it('gets one computer’s new text, without the reader whom the other removed', async () => {
     const { desktop, laptop, bo, cy, share, inOrder } = await withPost((bo, cy) => ({ people: [bo.did, cy.did] }))

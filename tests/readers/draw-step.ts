@@ -1,6 +1,6 @@
 /** For each kind, draws a step that a user could take in the model's present state, or nothing. */
 import type { chanceOf } from '../network/simulator/chance.ts'
-import { asShown, awaitsConsent, isPrivate, maySend, readsPost, throughCircle, wasDeleted } from './model.ts'
+import { asShown, awaitsConsent, isPrivate, mayBeCopied, maySend, readsPost, throughCircle, wasDeleted, widens } from './model.ts'
 import {
   type Audience,
   areApart,
@@ -8,6 +8,7 @@ import {
   byId,
   type Conversation,
   type Group,
+  MAY,
   MUST,
   othersThan,
   PEOPLE,
@@ -86,8 +87,6 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
     const hide = sometimes(2, isImported(one) && oneIn(2) ? one.turns[0]?.[2] : pick(asShown(one).slice(1)))
     return { conversation: one.id, hide, leaveOut: isImported(one) ? sometimes(3, pick([0, 0, 1])) : undefined }
   }
-  /** Whether a post that came both through a circle and by name may go back to that circle is not stated. */
-  const isClear = ({ audience }: Post): boolean => !(audience.circle && audience.people)
 
   return {
     editPassage: () => ofConversation((one) => isImported(one) && !one.isDeleted && !one.edit),
@@ -114,7 +113,7 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
       ofReader(
         (post, reader) =>
           post.source &&
-          isClear(post) &&
+          (post.author === reader || mayBeCopied(state, post)) &&
           (post.author !== reader || isPlain(post)) &&
           !state.conversations.some(({ owner, savedPost }) => owner === reader && savedPost === post.id),
       ),
@@ -126,11 +125,13 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
     share() {
       const actor = oneIn(2) ? anyone() : (state.conversations.at(-1) as Conversation).owner
       const [choices, audience] = [choicesFor(actor), audienceFor(actor)]
+      if (maySend(state, choices.conversation, audience) === MAY) return false
       if (!maySend(state, choices.conversation, audience)) return { actor, ...choices, audience, isForbidden: true }
       const friends = othersThan(actor).filter((other) => follows(actor, other) && follows(other, actor))
       const plain = { actor, ...choices, audience }
       const quote = ofReader(
-        (post) => post.author !== actor && friends.includes(post.author) && !post.audience.forbidsQuotes,
+        (post) =>
+          post.author !== actor && friends.includes(post.author) && !post.audience.forbidsQuotes && mayBeCopied(state, post),
         actor,
       )?.post
       return pick([
@@ -152,6 +153,7 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
       ofPost(
         ({ state: kind, source, author, audience: { circle, people = [] } }) =>
           kind === 'draft' &&
+          (isPrivate(state, source) || maySend(state, source, { people, ...(circle && { circle }) }) === MUST) &&
           !wasDeleted(state, source) &&
           !people.some((one) => blocks(state, author, one)) &&
           (!circle || byId(state.circles, circle)?.members[author]?.isViewer !== true) &&
@@ -174,7 +176,8 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
           const isQuoted = state.posts.some(({ quotes }) => quotes === post.id) && !isPrivate(state, post.source)
           if (isQuoted && oneIn(2)) return { audience: { ...post.audience, forbidsQuotes: !post.audience.forbidsQuotes } }
           // What is forbidden here is always wider than before, so that no narrowing is lost with the refusal.
-          if (maySend(state, post.source, audience)) return { audience }
+          if (widens(post.audience, audience)) return { audience, isForbidden: true }
+          if (maySend(state, post.source, audience) === MUST) return { audience }
           return { audience: { ...post.audience, public: true }, isForbidden: true }
         },
       ),

@@ -52,6 +52,32 @@ it.each([
       { actor: 'cy', kind: 'share', audience: { circle: 'Friends' } },
     ],
   ],
+  [
+    'a saved copy does not reach a member whom its original leaves out',
+    [
+      { actor: 'ada', kind: 'share', conversation: 'import0', audience: { circle: 'Friends' } },
+      { actor: 'bo', kind: 'save', post: 'post1' },
+      { actor: 'ada', kind: 'setAudience', post: 'post1', audience: { circle: 'Friends', except: ['cy'] } },
+      { actor: 'bo', kind: 'share', conversation: 'copy2', audience: { circle: 'Friends' }, isForbidden: true },
+    ],
+  ],
+  [
+    'a saved copy’s text ends with its original',
+    [
+      { actor: 'ada', kind: 'share', conversation: 'import0', audience: { circle: 'Friends' } },
+      { actor: 'bo', kind: 'save', post: 'post1' },
+      { actor: 'bo', kind: 'share', conversation: 'copy2', audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'revoke', post: 'post1' },
+    ],
+  ],
+  [
+    'a reply to a post for one friend does not reach a circle',
+    [
+      { actor: 'ada', kind: 'share', audience: { people: ['bo'] } },
+      { actor: 'bo', kind: 'reply', post: 'post1' },
+      { actor: 'ada', kind: 'setAudience', post: 'post1', audience: { circle: 'Friends' }, isForbidden: true },
+    ],
+  ],
 ])('%s', async (_, steps) => {
   expect(await differencesIn(prepared, steps, 'main')).toEqual([])
 })

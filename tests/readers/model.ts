@@ -1,6 +1,7 @@
 /**
- * Who may read what, once delivery has settled. The rules come from the manual, and never from what the code does. Where a
- * rule says MAY, the manual either states that limit or promises nothing, and the reader is one whom the author chose.
+ * Who may read what, once delivery has settled. Two rules stand above the manual: words reach only an audience that their own writer
+ * chose, and words that were taken back reach nobody new. The other rules come from the manual, and never from what the code does.
+ * Where a rule says MAY, nothing is promised, and the reader is one whom the writer chose.
  */
 import { isDeepStrictEqual } from 'node:util'
 import {
@@ -47,13 +48,37 @@ export const asShown = ({ title, turns, edit }: Conversation, leftOut: readonly 
     .map((word) => (word === edit?.from ? edit.to : word))
     .filter((word) => !isSecret(word))
 
-/** A private conversation cannot be shared. A saved copy can go only to its author, or to the circle that it came through. */
-export function maySend(state: State, source: string | undefined, { circle, people = [], ...open }: Audience): boolean {
-  const fits = ({ savedFrom }: Conversation): boolean =>
-    !savedFrom ||
-    (!open.public && !open.link && (!circle || circle === savedFrom.circle) && people.every((one) => one === savedFrom.author))
-  return !isPrivate(state, source) && lineOf(state, source).every(fits)
+/** The saved copies of other people's private posts in a conversation's line. */
+export const copiesIn = (state: State, source: string | undefined): Conversation[] =>
+  lineOf(state, source).filter((one) => one.savedFrom)
+
+/** Whether a copy may go to the circle: only while its author offers those words to every member. */
+function stands(state: State, { owner, savedPost, savedFrom, turns }: Conversation): Level {
+  const post = byId(state.posts, savedPost)
+  const { circle, except = [] } = post.audience
+  const isForAll =
+    circle === savedFrom?.circle && except.length === 0 && !post.barred.some((one) => byId(state.circles, circle)?.members[one])
+  const hasWords = turns.flat().every((word) => [...post.words, ...post.extras].includes(word))
+  return only(circle && isForAll && hasWords, and(allows(state, post, owner), surelyIf(!savedFrom?.isInDoubt)))
 }
+
+/** A private conversation cannot be shared. A saved copy can go only to its author, or to the circle that it came through. */
+export function maySend(state: State, source: string | undefined, { circle, people = [], ...open }: Audience): Level {
+  const fits = (copy: Conversation): Level =>
+    only(
+      !open.public && !open.link && people.every((one) => one === copy.savedFrom?.author),
+      circle ? only(circle === copy.savedFrom?.circle, stands(state, copy)) : MUST,
+    )
+  return and(only(!isPrivate(state, source)), ...copiesIn(state, source).map(fits))
+}
+
+/** A sent post gains no circle, person or public page, because its replies were written for those who had it. */
+export const widens = (old: Audience, { circle, people = [], public: isPublic }: Audience): boolean =>
+  !old.public && Boolean(isPublic || (circle && circle !== old.circle) || people.some((one) => !old.people?.includes(one)))
+
+/** A reader could not keep a copy from someone whom the post or its original leaves out. */
+export const mayBeCopied = (state: State, { audience, source }: Post): boolean =>
+  !audience.except?.length && !(audience.circle && copiesIn(state, source).length > 0)
 
 export const awaitsConsent = (post: Post): boolean => Boolean(post.stakeholder) && !post.quotes && post.answer !== 'granted'
 
@@ -87,7 +112,10 @@ function allows(state: State, post: Post, reader: Person): Level {
   const isNamed = only(audience.people?.includes(reader), surelyIf(followsSince < post.made))
   const privately = and(or(isNamed, throughCircle(state, post, reader)), passesBlocks(state, post, reader))
   const openly = only(audience.public, surelyIf(followsSince < post.made))
-  return and(isOut(post), or(openly, and(privately, only(!audience.except?.includes(reader)))))
+  // A post that holds a copy is promised only to those who have its original.
+  const originals = (audience.circle ? copiesIn(state, post.source) : []).map(({ savedPost }) => byId(state.posts, savedPost))
+  const hasOriginals = originals.every((one) => one.author === reader || allows(state, one, reader) === MUST)
+  return and(isOut(post), surelyIf(hasOriginals), or(openly, and(privately, only(!audience.except?.includes(reader)))))
 }
 
 export function readsPost(state: State, post: Post, reader: Person): Level {
@@ -121,13 +149,21 @@ type Found = [words: readonly string[], level: Level]
 /** A quote stays while the quoted post is out and lets the quoter read it. It shows only text that the post still has. */
 function inPost(state: State, post: Post, level: Level, isOpen: (post: Post) => Level = () => MUST): Found[] {
   const quoted = byId(state.posts, post.quotes)
+  // A copy's text ends with its original.
+  const copied = and(
+    level,
+    ...(post.audience.circle ? copiesIn(state, post.source) : []).map((copy) =>
+      or(stands(state, copy), only(post.state !== 'sent', MAY)),
+    ),
+  )
   const found: Found[] = [
-    [[post.comment, ...post.words], level],
-    [post.extras, and(level, MAY)],
+    [[post.comment], level],
+    [post.words, copied],
+    [post.extras, and(copied, MAY)],
   ]
   if (!quoted) return found
-  const stands = and(level, MAY, allows(state, quoted, post.author), only(!quoted.audience.forbidsQuotes), isOpen(quoted))
-  return [...found, [[quoted.comment, ...quoted.words, ...quoted.extras], stands]]
+  const isQuoted = and(level, MAY, allows(state, quoted, post.author), only(!quoted.audience.forbidsQuotes), isOpen(quoted))
+  return [...found, [[quoted.comment, ...quoted.words, ...quoted.extras], isQuoted]]
 }
 
 /** messages.md: a message reaches those who are members when it is sent. "Delete for everyone" reaches all who got it. */

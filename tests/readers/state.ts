@@ -33,7 +33,14 @@ export interface Conversation {
   /** The post of which this is the saved copy. */
   savedPost?: string
   /** Present if it has text from someone else's private post. */
-  savedFrom?: { author: Person; circle: string | undefined } | undefined
+  savedFrom?: SavedFrom | undefined
+}
+
+export interface SavedFrom {
+  author: Person
+  circle: string | undefined
+  /** Its post, or who may read that, has changed since. The manual then does not say whether the copy can go to the circle. */
+  isInDoubt?: boolean
 }
 
 export interface Audience {

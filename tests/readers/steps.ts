@@ -1,5 +1,5 @@
 /** The steps of a schedule, and what each one changes in the model. */
-import { asShown, awaitsConsent, isPrivate, readsPost, throughCircle, wasDeleted } from './model.ts'
+import { asShown, awaitsConsent, copiesIn, isPrivate, maySend, readsPost, throughCircle, wasDeleted } from './model.ts'
 import { restore } from './restore.ts'
 import {
   type Audience,
@@ -419,6 +419,14 @@ export function apply<K extends Kind>(state: State, step: Step<K>): void {
   state.now++
   if (step.isForbidden) state.unsent[step.actor].push(wordOf('reply', state.now), wordOf('message', state.now))
   else effects[step.kind](state, structuredClone(step))
+  for (const { savedFrom, savedPost } of state.conversations.filter((one) => one.savedFrom)) {
+    const post = byId(state.posts, savedPost)
+    const isChanged = 'post' in step && step.post === savedPost && !['save', 'reply'].includes(step.kind)
+    const isUnsteady = post.timing || post.isFollowing || post.quotes || post.stakeholder || post.barred.length > 0
+    if (savedFrom && (isChanged || isUnsteady || state.blocks.length > 0 || state.restored)) savedFrom.isInDoubt = true
+  }
+  for (const post of state.posts.filter(({ audience, source }) => audience.circle && copiesIn(state, source).length > 0))
+    post.isInDoubt ||= maySend(state, post.source, { circle: post.audience.circle as string }) < MUST
   for (const reply of state.replies) {
     const post = byId(state.posts, reply.post)
     const isInBlock = PEOPLE.some((other) => areApart(state, reply.author, other))

@@ -118,7 +118,7 @@ it('leaves a post with its private readers when its link is taken down', async (
 it('tells the author of each takedown of a post that they published again', async () => {
   const { id } = await share('Twice', { public: true })
   await operator.call('reports.take-down', { post: id, reason: 'First' })
-  await ada.call('shares.edit', { share: id, policy: { public: true } })
+  await ada.call('shares.edit', { share: id, policy: { link: true } })
   await operator.call('reports.take-down', { post: id, reason: 'Second' })
   expect((await ada.call('notifications.list', {})).items.map(({ text }) => text)).toContain('“Twice”: Second')
 })

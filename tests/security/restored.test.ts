@@ -1,4 +1,5 @@
 /** A backup lacks the restrictions that were made after it. `tests/social/closing.test.ts` has the links. */
+
 import { describe, expect, it } from 'vitest'
 import { soon } from '../kit/mail/nodes.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
@@ -7,6 +8,7 @@ import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.t
 import { feedIds, follow, publish } from '../kit/social/feed.ts'
 import { visit } from '../kit/social/link-host.ts'
 import { plantedChat } from '../kit/social/planted-chat.ts'
+import { widen } from '../kit/social/widened.ts'
 import { plainDevice } from '../kit/sync/plain-device.ts'
 
 type Phone = ReturnType<typeof plainDevice>
@@ -109,8 +111,8 @@ describe('a restore that merges the same account', () => {
     await ada.call('shares.edit', { share, redact: [word.answer] })
     await backup.merge()
     await ada.call('shares.keep-links', {})
-    await ada.call('shares.edit', { share, policy: { people: [bo.address] } })
-    await soon(() => feedIds(bo)).toEqual([share])
+    const again = await ada.call('shares.create', { from: share, policy: { people: [bo.address] } })
+    await soon(() => feedIds(bo)).toEqual([again.id])
     for (const read of [
       await ada.call('shares.get', { share }).then(({ content }) => content),
       await visit(link),
@@ -129,7 +131,8 @@ describe('a restore that merges the same account', () => {
     await ada.call('shares.set-words', { words: ['earlier'] })
     const invite = await ada.call('invites.create', {})
     await using backup = await backUp(ada)
-    await ada.call('shares.edit', { share, policy: { people: [cy.address], link: false } })
+    await ada.call('shares.edit', { share, policy: { people: [], link: false } })
+    await widen(ada, share, { people: [cy.did] })
     await ada.call('shares.set-words', { words: ['later'] })
     await ada.call('invites.revoke', { id: invite.id })
     const later = await publish(ada, 'Only in the replaced store', { link: true })

@@ -16,13 +16,17 @@ async function startReplied() {
 it('deletes a reply that a blocked member edits', async () => {
   await using world = await startReplied()
   const { ada, bo, reply, thread } = world
-  world.offline.add(bo)
-  await ada.call('people.block', { who: bo.did })
-  await world.settle()
-  expect((await thread()).replies).toMatchObject([{ text: 'Monday' }])
+  // Ada blocks Bo before his edit reaches her.
+  await ada.stop()
   await bo.call('feed.edit-reply', { id: reply, text: 'An insult' })
-  world.offline.delete(bo)
-  await bo.call('delivery.retry', {})
+  await world.settle()
+  expect((await thread()).replies).toMatchObject([{ text: 'An insult' }])
+  const mail = ada.mailbox.splice(0)
+  await ada.start()
+  await ada.call('people.block', { who: bo.did })
+  await ada.stop()
+  ada.mailbox.push(...mail)
+  await ada.start()
   for (const pause of [1000, 60_000, 60_000]) await world.wait(pause)
   expect((await thread()).replies).toEqual([])
 })

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { internalApi } from '../../node-core/app/internal-api.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
+import { widen } from '../kit/social/widened.ts'
 import { DAY } from '../network/simulator/chance.ts'
 
 const { circle, postPicture, start } = await prepareVisits()
@@ -34,7 +35,7 @@ it.each([0, 2, 25])('takes a returned post’s picture from a second member who 
 it('adds no picture to a returned post whose audience the author has changed since', async () => {
   await using world = await returnedWithoutPicture()
   const { ada, cy, di, visit, id } = world
-  await visit(ada, () => ada.call('shares.edit', { share: id, policy: { circles: [circle], people: [di.did] } }))
+  await visit(ada, () => widen(ada, id, { people: [di.did] }))
   await visit(cy)
   expect(await world.attachments()).toEqual([])
   const { items } = await visit(di, () => di.call('feed.list', {}))

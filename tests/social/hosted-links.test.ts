@@ -291,9 +291,9 @@ describe('ending a hosted link', () => {
     expect((await ada.call('shares.edit', { share: id, policy: { permissions: { save: true } } })).link).toBe(link)
   })
 
-  it('keeps the link when only other readers are added', async () => {
-    const { id, link } = await hosted()
-    expect((await ada.call('shares.edit', { share: id, policy: { people: [bo.did] } })).link).toBe(link)
+  it('keeps the link when only other readers are taken out', async () => {
+    const { id, link } = await hosted({ policy: { people: [bo.did] } })
+    expect((await ada.call('shares.edit', { share: id, policy: { people: [] } })).link).toBe(link)
   })
 
   it('deletes the upload when consent is withdrawn', async () => {

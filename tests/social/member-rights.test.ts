@@ -143,7 +143,7 @@ describe('a share that needs Bo’s consent', () => {
   it('refuses consent to terms that have changed since Bo read them', async () => {
     await using world = await startAsking()
     const { ada, bo, share, terms } = world
-    await ada.call('shares.edit', { share, policy: { public: true } })
+    await ada.call('shares.edit', { share, policy: { link: true } })
     await world.settle()
     expect(await codeOf(bo.call('consents.answer', { share, terms, answer: 'granted' }))).toBe('conflict')
   })
@@ -155,7 +155,7 @@ describe('a share that needs Bo’s consent', () => {
     const askFor = (asker: Machine) =>
       codeOf(nodeOf(asker).delivery.request(asker.did, ada.did, postPiece, { id, blob, offset: 0 }))
     expect([await askFor(bo), await askFor(cy)]).toEqual(['none', 'not-found'])
-    await ada.call('shares.edit', { share: id, policy: { people: [cy.did], except: [bo.did] } })
+    await ada.call('shares.edit', { share: id, policy: { except: [bo.did] } })
     expect(await askFor(bo)).toBe('not-found')
   })
 })

@@ -1,4 +1,5 @@
 /** Editing a reply, and pinning a reply as the outcome of a post. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
   memberReplyMessage,
@@ -14,6 +15,7 @@ import { importTurns, said } from '../kit/exports/made-chats.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, follow, logLength, publish, receive, send } from '../kit/social/feed.ts'
 import { linkHost } from '../kit/social/link-host.ts'
+import { widen } from '../kit/social/widened.ts'
 
 const nodes = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
 const [ada, bo, cy] = nodes
@@ -274,9 +276,9 @@ describe('pinning a reply as the outcome', () => {
   })
 
   it('reaches someone who is given the post later', async () => {
-    const { id, bos } = await thread({ people: [bo.did] })
+    const { id, bos } = await thread({ circles: [circle], except: [cy.did] })
     await pin(bos)
-    await delivered(ada.call('shares.edit', { share: id, policy: { people: [bo.did, cy.did] } }))
+    await delivered(ada.call('shares.edit', { share: id, policy: { except: [] } }))
     await expectOutcome(id, 'Monday')
   })
 
@@ -307,7 +309,7 @@ describe('pinning a reply as the outcome', () => {
   it('withholds a private outcome and its hash once the post is public', async () => {
     const { id, bos } = await thread({ people: [bo.did] })
     await pin(bos)
-    await delivered(ada.call('shares.edit', { share: id, policy: { public: true } }))
+    await delivered(widen(ada, id, { public: true }))
     await expectOutcome(id, undefined)
     expect(await cy.delivery.request(cy.did, ada.did, threadRequest, { post: id, have: [] })).not.toHaveProperty('outcome')
     expect(await refusal(pin(bos))).toBe('forbidden')

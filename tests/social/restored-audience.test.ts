@@ -49,11 +49,14 @@ it.each(['a person', 'the public'])('keeps a share from %s whom the author remov
 it('does not bring back a share that the restored author has revoked when a reader returns a later edition', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
-  const { id: share } = await ada.call('shares.create', { comment: 'Hello', policy: { people: [bo.did] } })
+  const { id: share } = await ada.call('shares.create', {
+    comment: 'Hello',
+    policy: { people: [bo.did, cy.did], except: [cy.did] },
+  })
   await wait(1000)
   const backup = ada.image()
   await wait(1000)
-  await ada.call('shares.edit', { share, comment: 'Hello, both', policy: { people: [bo.did, cy.did] } })
+  await ada.call('shares.edit', { share, comment: 'Hello, both', policy: { except: [] } })
   await wait(1000)
   expect(await feedIds(cy)).toEqual([share])
   for (const reader of [bo, cy]) await reader.stop()

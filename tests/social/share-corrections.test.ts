@@ -262,14 +262,11 @@ describe.each([
     expect(await read(id)).toEqual(before)
   })
 
-  it.each([{ public: true }, { link: true }, { people: [bo.did] }, { permissions: { reshare: true } }])(
-    'refuses the wider policy %j',
-    async (policy) => {
-      const stored = (await ada.call('shares.get', { share: post.id })).policy
-      await expect(ada.call('shares.edit', { share: post.id, policy })).rejects.toMatchObject({ code })
-      expect((await ada.call('shares.get', { share: post.id })).policy).toEqual(stored)
-    },
-  )
+  it.each([{ link: true }, { permissions: { reshare: true } }])('refuses the wider policy %j', async (policy) => {
+    const stored = (await ada.call('shares.get', { share: post.id })).policy
+    await expect(ada.call('shares.edit', { share: post.id, policy })).rejects.toMatchObject({ code })
+    expect((await ada.call('shares.get', { share: post.id })).policy).toEqual(stored)
+  })
 
   it('accepts a narrower policy', async () => {
     const { policy } = await ada.call('shares.edit', { share: post.id, policy: { permissions: { comment: false } } })

@@ -247,7 +247,7 @@ it('pauses a following share that holds a part which is now private, and sends i
   await ada.call('shares.unfollow', { share: id })
 })
 
-it('lets each addition wait by default, never sends one to the public, and stops when the session is gone', async () => {
+it('lets each addition wait by default, never sends one to a link, and stops when the session is gone', async () => {
   const { id, session } = await shared('The moon.')
   await ada.call('shares.follow', { share: id })
   session.turn('Second', 'Two.')
@@ -256,7 +256,7 @@ it('lets each addition wait by default, never sends one to the public, and stops
   expect(digest).toBe((await ada.call('shares.preview-update', { share: id })).digest)
   await ada.call('shares.update', { share: id, digest })
   await ada.call('shares.follow', { share: id, automatic: true })
-  await ada.call('shares.edit', { share: id, policy: { public: true, circles: [] } })
+  await ada.call('shares.edit', { share: id, policy: { link: true } })
   await expect(ada.call('shares.follow', { share: id, automatic: true })).rejects.toMatchObject({ code: 'conflict' })
   await firstRead()
   session.turn('Third', 'Three.')

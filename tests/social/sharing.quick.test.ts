@@ -188,14 +188,14 @@ it('delivers an author’s recent public post to a person who starts following a
 })
 
 it('merges two devices’ offline edits of a share’s policy into the smaller audience, earlier expiry and fewer permissions', async () => {
-  const share = await publish(ada, 'Two devices', { people: [bo.did] })
+  const share = await publish(ada, 'Two devices', { people: [bo.did, cy.did] })
   await using second = await socialNode({ prepare: pairedWith(ada, { name: 'second', kind: 'desktop' }) })
   await second.stop()
   const expires = Date.now() + 86_400_000
   await ada.call('shares.edit', { share, policy: { expires } })
   await ada.stop()
   await second.start()
-  await second.call('shares.edit', { share, policy: { people: [bo.did, cy.did], permissions: { save: false } } })
+  await second.call('shares.edit', { share, policy: { people: [bo.did], permissions: { save: false } } })
   // The second node's own feed does not wait for the home node.
   const offline = await second.call('shares.create', { comment: 'While the home node is off', policy: { people: [bo.did] } })
   expect(offline.delivery).toMatchObject({ state: 'waiting', total: 1 })

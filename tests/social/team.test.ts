@@ -1,4 +1,5 @@
 /** Two people with clones of one repository, and one with a fork of it, link it to a circle. */
+
 import { appendFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -14,6 +15,7 @@ import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.t
 import { circleOf, follow, publicPost, replyTexts, send } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 import { cartError, cartFix, commit, edit } from '../kit/social/steps.ts'
+import { widen } from '../kit/social/widened.ts'
 
 const cleanup = new AsyncDisposableStack()
 type Member = Awaited<ReturnType<typeof member>>
@@ -146,7 +148,9 @@ describe('a post to the project’s circle', () => {
   it('has no hash for someone who gets it outside the circle', async () => {
     await using dave = await socialNode({ handle: 'dave' })
     await follow(dave, alice.node)
-    const id = await share(await alice.session('Also for a guest'), { circles: [circle], people: [dave.address] })
+    const id = await share(await alice.session('Also for a guest'), { circles: [circle] })
+    await widen(alice.node, id, { people: [dave.did] })
+    await settled(...nodes(), dave)
     expect((await stored(bob, id))?.projects).toHaveLength(1)
     const outside = await stored({ node: dave }, id)
     expect([outside?.id, outside?.projects]).toEqual([id, undefined])

@@ -135,7 +135,7 @@ export class Life {
       member: changeRole,
       group: () => call('chats.rename', { chat: ids.chats.own, name }),
       circle: () => call('circles.edit', { circle: ids.oldCircle, name }),
-      post: () => call('shares.edit', { share: ids.regret, policy: { circles: [ids.circle], people: [this.bo.did] } }),
+      post: () => call('shares.edit', { share: ids.regret, policy: { permissions: { reshare: true } } }),
       hidden: () => call('shares.edit', { share: ids.gossip, warning: name }),
       private: () => call('conversations.edit', { conversation: ids.secret, starred: true }),
       deleted: () => call('conversations.edit', { conversation: ids.gone, starred: true }),
