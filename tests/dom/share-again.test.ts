@@ -1,0 +1,64 @@
+/** One audience in the share dialog, sharing again, and a conversation's other posts. */
+import { afterAll, expect, it } from 'vitest'
+import { textOf } from '../../node-core/contract/social/post.ts'
+import { openApp, press, screen, user, waitFor, within } from '../kit/dom/app.ts'
+import { axeFindings } from '../kit/dom/axe.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { importTurns } from '../kit/social/turns.ts'
+
+const ada = await socialNode({ handle: 'ada' })
+afterAll(() => ada.close())
+const family = (await ada.call('circles.create', { name: 'Family' })).id
+const team = (await ada.call('circles.create', { name: 'Team' })).id
+
+async function sharedWith(...circles: string[]) {
+  const chat = await importTurns(ada, ['Why are there tides?', 'There is one tide a day.'])
+  const posts: string[] = []
+  for (const circle of circles)
+    posts.push((await ada.call('shares.create', { items: [chat.id], policy: { circles: [circle] } })).id)
+  await openApp(ada, `/shares/${posts[0]}`)
+  const live = async () => (await ada.call('shares.of-conversations', { conversations: [chat.id] })).items
+  return { chat, posts, live }
+}
+
+it('shares a post again with one other circle', async () => {
+  const { live } = await sharedWith(family)
+  await press('Share again')
+  const dialog = await screen.findByRole('dialog', { name: 'Share again' })
+  for (const name of ['Family', 'Team']) await user.click(await within(dialog).findByRole('checkbox', { name }))
+  expect(within(dialog).getByRole('checkbox', { name: 'Family', checked: false })).toBeDefined()
+  await press('Share', dialog)
+  await waitFor(async () => expect((await live()).map(({ policy }) => policy.circles).sort()).toEqual([[family], [team]].sort()))
+})
+
+it('offers no other circle when a sent post is edited', async () => {
+  await sharedWith(family)
+  await press('Edit')
+  const dialog = await screen.findByRole('dialog')
+  await within(dialog).findByRole('checkbox', { name: 'Family', checked: true })
+  expect(within(dialog).queryByRole('checkbox', { name: 'Team' })).toBeNull()
+  await press('Share again', dialog)
+  await within(await screen.findByRole('dialog', { name: 'Share again' })).findByRole('checkbox', { name: 'Team' })
+})
+
+it('offers to revoke the conversation’s other post too', async () => {
+  const { live } = await sharedWith(family, team)
+  await press('Revoke')
+  const other = await screen.findByRole('checkbox', { name: 'Also revoke the post for Team' })
+  await user.click(other)
+  await press('Revoke', other.closest('dialog, [role=dialog], [role=alertdialog]') as HTMLElement)
+  await waitFor(async () => expect(await live()).toEqual([]))
+})
+
+it('offers a correction for the conversation’s other post too', async () => {
+  const { chat, posts } = await sharedWith(family, team)
+  await ada.call('units.edit', { unit: chat.units[1] as never, text: 'There are two tides a day.' })
+  await press('Send your correction')
+  await press('Send your correction', await screen.findByRole('dialog', { name: 'Send your correction' }))
+  const others = await screen.findByRole('dialog', { name: 'Your other posts of this conversation' })
+  expect(await axeFindings(others)).toEqual([])
+  await press('Send your correction: Team', others)
+  await press('Send your correction', await screen.findByRole('dialog', { name: 'Send your correction' }))
+  for (const post of posts)
+    await waitFor(async () => expect(textOf(await ada.call('posts.open', { post }))).toContain('two tides'))
+})
