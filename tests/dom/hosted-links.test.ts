@@ -307,7 +307,7 @@ it('sets the replies to an ended link apart from the thread that guests see', as
   await ada.call('web-links.check', { share: id })
   await ada.call('shares.revoke', { share: id })
   await openApp(ada, `/shares/${id}`)
-  await shows(/a link that has ended.*Which pier/)
+  await shows(/an earlier link.*Which pier/)
   expect(document.body.textContent).not.toContain('Everyone with the link sees')
 })
 

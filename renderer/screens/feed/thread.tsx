@@ -1,6 +1,8 @@
 import { useState } from 'react'
+import { Link } from 'wouter'
 import { useLocationProperty } from 'wouter/use-browser-location'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useClient } from '../../app/client-context.tsx'
@@ -23,7 +25,7 @@ import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
 import { PostCard } from '../../components/social/post-card.tsx'
 import { SeenMark } from '../../components/social/seen-mark.tsx'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
-import { useSnapshot } from '../../queries/social.ts'
+import { useRead, useSnapshot } from '../../queries/social.ts'
 import { type Thread, ThreadPagingContext, useThread } from '../../queries/thread.ts'
 import { Skeleton } from '../reader/transcript/skeleton.tsx'
 import { NoReplies } from './no-replies.tsx'
@@ -52,16 +54,23 @@ export default function ThreadScreen({ id }: { id: string }) {
         <SocialPage back={<Back to="/feed" />}>
           <h1 className="visually-hidden">{text('social.post')}</h1>
           <AwaitedDeletions post={id} />
-          {isGone ? (
-            <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
-          ) : (
-            <Pending error={error} />
-          )}
+          {isGone ? <GonePost id={id} /> : <Pending error={error} />}
         </SocialPage>
       ) : (
         <Skeleton leading={<Back to="/feed" />} title={undefined} />
       )}
     </ErrorSubject>
+  )
+}
+
+/** The author of a recent post is led to its share, which has its state and its guests' replies. */
+function GonePost({ id }: { id: string }) {
+  const text = useText()
+  const share = useRead(shares['shares.list'], {}).data?.items.find((one) => one.id === id)
+  return (
+    <Empty title={text('places.post.gone')} actions={share && <Link href={`/shares/${id}`}>{text('social.manage')}</Link>}>
+      {text(share ? `social.state.${share.state}` : 'places.error.post.not-found')}
+    </Empty>
   )
 }
 

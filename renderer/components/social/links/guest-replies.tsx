@@ -1,3 +1,4 @@
+import { useEffect, useRef } from 'react'
 import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
 import { guestLimits } from '../../../../node-core/contract/social/links/replies.ts'
@@ -26,6 +27,15 @@ export function GuestReplies({ share, hasAnswerField = false }: Props) {
   const { data } = useRead(webLinks['web-links.replies'], { share })
   const isShown = data !== undefined && (data.items.length > 0 || data.mayAnswer || data.unreadable !== undefined)
   const hosted = useRead(shares['shares.get'], { share }, { enabled: isShown }).data?.hostedLink
+  const answers = data?.items.filter(({ by }) => by !== 'guest').length
+  const shownAnswers = useRef(answers)
+  const list = useRef<HTMLDivElement>(null)
+  // The field that sends an answer can be far from the list.
+  useEffect(() => {
+    if ((answers ?? 0) > (shownAnswers.current ?? Infinity))
+      list.current?.querySelector('li:last-child')?.scrollIntoView({ block: 'center' })
+    shownAnswers.current = answers
+  }, [answers])
   if (!isShown) return null
   const [earlier, current] = [data.items.filter(({ ended }) => ended), data.items.filter(({ ended }) => !ended)]
   return (
@@ -34,7 +44,9 @@ export function GuestReplies({ share, hasAnswerField = false }: Props) {
       {(current.length > 0 || (data.mayAnswer && !data.unreadable?.hostPage)) && (
         <p className={social.soft}>{text(current.length > 0 ? 'links.guests.about' : 'links.guests.none')}</p>
       )}
-      <ReplyList replies={current} />
+      <div ref={list}>
+        <ReplyList replies={current} />
+      </div>
       {data.unreadable && (
         <Notice kind="warning">
           <p role="status">{text('links.unreadable', { count: data.unreadable.count })}</p>
