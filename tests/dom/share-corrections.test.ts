@@ -97,17 +97,16 @@ it('says that the author can only hide more of a post once one of its chats is d
   expect(document.body.textContent).not.toMatch(/Up to date|Add a part/)
 })
 
-it('says why a post whose chat is deleted gets no wider audience', async () => {
+it('says why a post whose chat is deleted cannot be shared again', async () => {
   const { id, second } = await twoChats()
   await ada.call('conversations.delete', { conversation: second.id })
   await openApp(ada, `/shares/${id}`)
-  await press('Edit')
+  await press('Share again')
   const dialog = await screen.findByRole('dialog')
+  await shows('you can only hide more of it', dialog)
   await user.click(await within(dialog).findByRole('checkbox', { name: 'Public' }))
   await loaded()
-  await press('Save', dialog)
-  await shows('you can only hide more of it', dialog)
-  expect((await ada.call('shares.get', { share: id })).policy.public).toBe(false)
+  expect(within(dialog).getByRole<HTMLButtonElement>('button', { name: 'Share' }).disabled).toBe(true)
 })
 
 it('does not call a share up to date when the comparison fails', async () => {
