@@ -32,12 +32,15 @@ describe.for(globSync('*/restrictions', { cwd: import.meta.dirname }))('the stor
     expect(JSON.stringify(content)).not.toMatch(/Marguerite|Larkfield|quince/)
   })
 
-  it('lets a token read the messages and secret links that it read before', async () => {
+  it('lets a token read messages and secret links only if it read them before', async () => {
     const get = async (path: string) =>
       await (await fetch(`${ada.url}/api/v1/${path}`, { headers: { authorization: `Bearer ${made.token}` } })).text()
-    expect((await ada.call('tokens.list', {})).items).toMatchObject([{ scopes: ['read', 'messages'], secretLinks: true }])
-    expect(await get('chats/messages')).toContain('The honey is ready')
-    expect(await get(`shares/${made.link.id}`)).toContain(made.link.link.split('#')[1])
+    // Up to 0.9.0, the scope `read` included both.
+    const readsBoth = folder.startsWith('0.9.0')
+    const token = readsBoth ? { scopes: ['read', 'messages'], secretLinks: true } : { scopes: ['read'] }
+    expect((await ada.call('tokens.list', {})).items).toMatchObject([token])
+    expect((await get('chats/messages')).includes('The honey is ready')).toBe(readsBoth)
+    expect((await get(`shares/${made.link.id}`)).includes(made.link.link.split('#')[1])).toBe(readsBoth)
   })
 
   it('keeps a share scheduled', async () => {

@@ -185,6 +185,10 @@ it('has a way to recover each message that asks for no receipt, in case its reci
   const recovered = {
     'catch-up.summary': 'Its sender asks again until an answer comes.',
     'circle.pins': 'Catching up compares the pins.',
+    'circle.post-removing': 'Catching up supplies the removals of posts that wait for the owner.',
+    'circle.removal-refused': 'Each member also ends a removal that the owner’s latest member list does not allow.',
+    'circle.removals': 'Catching up compares the owner’s list.',
+    'circle.report-dismissed': 'The report stays open for that moderator, who can dismiss it too.',
     'circle.removing': 'Catching up compares the removals that wait for the owner.',
     'feed.member-reply': 'Catching up compares the replies, and the post’s author passes them on.',
     'feed.member-reply-delete': 'Catching up compares the replies, and the post’s author passes on the deletion.',

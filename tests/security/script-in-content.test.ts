@@ -297,6 +297,7 @@ it('runs no script injected into import reports, or into the names of tags, mode
   expect(addresses.length).toBeGreaterThanOrEqual(13)
   for (const address of addresses) {
     await pushRoute(page, address ?? '')
+    await shows('Warnings and figures')
     await shows('Statistics')
   }
   await page.goto(`${node.origin}/`)

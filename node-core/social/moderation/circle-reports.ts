@@ -32,7 +32,7 @@ const reportBody = z.object({
   epoch: count,
 })
 export type ReportBody = z.output<typeof reportBody>
-const options = { stream: ({ circle }: { circle: string }) => `reports ${circle}`, optional: true }
+const options = { stream: ({ circle }: { circle: string }) => `reports ${circle}` }
 /** Reports a post or a reply to the members who outrank its writer. It holds no copy of the text. @since 0.11.0 */
 export const circleReport = defineMessage('circle.report', 'group', reportBody, options)
 /** From a moderator to the others who got a report: it needs no action. @since 0.11.0 */
@@ -40,7 +40,7 @@ export const reportDismissed = defineMessage(
   'circle.report-dismissed',
   'group',
   z.object({ circle: circleId, id: circleReportId, writer: did, epoch: count }),
-  options,
+  { ...options, optional: true },
 )
 
 export interface StoredReport extends ReportBody {

@@ -147,7 +147,7 @@ export default function BulkBar({ selected, change, parts, all, startsWithAll, p
   return (
     <div className={css.bulk} data-wide={isWide || undefined}>
       <span role="status">{status()}</span>
-      <Button kind="quiet" disabled={isBusy} onClick={toggleAll}>
+      <Button kind="quiet" disabled={isBusy || (!all && count === 0)} onClick={toggleAll}>
         {text(hasAll || !all ? 'library.passages.none-selected' : 'library.bulk.all')}
       </Button>
       {acting.progress && <Progress label={status()} part={acting.progress.done / acting.progress.total} />}
