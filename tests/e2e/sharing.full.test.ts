@@ -117,7 +117,7 @@ it('shows a post shared by link to a visitor without an account, until the autho
   await press(ada.page.getByRole('alertdialog'), 'Revoke')
   await ada.page.getByRole('article').filter({ hasText: 'Packing list' }).getByText('Revoked').waitFor()
   await visitor.reload()
-  await visitor.getByText('This link has expired').waitFor()
+  await visitor.getByText('This link is not available now').waitFor()
 })
 
 it('restores a draft post with its picture and recipient after the user closes the dialog and reloads the page', async () => {

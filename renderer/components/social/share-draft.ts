@@ -73,11 +73,11 @@ export interface Opening {
 }
 
 /** The policy that a dialog starts with. A post that is shared again keeps its choices, but not its audience or a past date. */
-export function firstPolicy({ share, again, circle }: Opening): PolicyInput {
+export function firstPolicy({ share, again, circle }: Opening, now: number): PolicyInput {
   if (!again) return share?.policy ?? (circle ? { circles: [circle] } : {})
   const { except, permissions, starts, expires, maxViews } = again.policy
   const defaults = defaultPermissions(again.policy.public)
-  const ifAhead = (time: number | null): number | null => (time !== null && time > Date.now() ? time : null)
+  const ifAhead = (time: number | null): number | null => (time !== null && time > now ? time : null)
   const chosen = actions.flatMap((action) => (permissions[action] === defaults[action] ? [] : [[action, permissions[action]]]))
   return { except, permissions: Object.fromEntries(chosen), starts: ifAhead(starts), expires: ifAhead(expires), maxViews }
 }

@@ -8,6 +8,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { outsideAudience } from '../../../node-core/contract/social/saved-copy.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
+import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
@@ -86,12 +87,13 @@ export function Editor(props: EditorProps) {
   /** The post whose selection stays as it is. */
   const earlier = share ?? again
   const text = useText()
+  const now = useClock()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base, setBase] = useState<ShareSource>(
     earlier ? { ...props.hidden } : { region: localRegion(), unchecked: [], ...initial },
   )
   const isEdit = share !== undefined && share.state !== 'draft'
-  const policy: PolicyInput = draft.policy ?? firstPolicy(props)
+  const policy: PolicyInput = draft.policy ?? firstPolicy(props, now())
   const { invite } = draft
   const isExposed = Boolean(policy.public || policy.link || invite)
   const hidesSecrets = isExposed && !(isEdit && (share.policy.public || share.policy.link))

@@ -163,7 +163,7 @@ export const shareCommands: readonly Command[] = [
           const listed = items.map((share) => ({
             ...share,
             following: followed.find(({ id }) => id === share.id),
-            closedByRestore: restored?.items.some(({ id }) => id === share.id) || undefined,
+            closedByRestore: restored?.items.some(({ id, link }) => link && id === share.id) || undefined,
           }))
           return { items: listed, next }
         },

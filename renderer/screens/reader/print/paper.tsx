@@ -37,9 +37,9 @@ export function useWhenDrawn(isReady: boolean, print: () => void): void {
   const onDrawn = useEffectEvent(print)
   useEffect(() => {
     if (!isReady) return
-    const until = performance.now() + LONGEST_WAIT_MS
+    let polls = LONGEST_WAIT_MS / POLL_MS
     const timer = setInterval(() => {
-      if (isLoading() && performance.now() < until) return
+      if (isLoading() && polls-- > 0) return
       clearInterval(timer)
       fitFormulas()
       onDrawn()
