@@ -66,7 +66,7 @@ async function fediverseReply(id, text, isPublic = true) {
 const audiences = [
   ['a circle', () => ({ circles: [circle] })],
   ['named people', () => ({ people: [bo.did, cy.did] })],
-  ['everyone', () => ({ public: true })],
+  ['everyone', (share) => widen(ada, share, { public: true })],
 ] as const
 
 describe('editing a reply', () => {
@@ -145,12 +145,12 @@ describe('editing a reply', () => {
   })
 
   it.each([
-    ['private', { public: true }, () => ({ public: false, circles: [circle] })],
+    ['private', { public: true }, (share) => ada.call('shares.edit', { share, policy: { public: false, circles: [circle] } })],
     ['public', { people: [bo.did] }, () => ({ public: true })],
   ])('is refused once the post has become %s', async (_, first, later) => {
     const { id } = await thread(first)
     const own = await reply(ada, id, 'Mine')
-    await delivered(ada.call('shares.edit', { share: id, policy: later() }))
+    await delivered(later(id))
     expect(await refusal(edit(ada, own, 'Changed'))).toBe('forbidden')
     expect((await stored(ada, id)).replies.filter(({ editable }) => editable)).toEqual([])
   })
