@@ -229,8 +229,8 @@ it('says that a share waits for its invite only until the invite expires or is c
   await using world = await start(4)
   const [ada] = world.machines
   const empty = await ada.call('circles.create', { name: 'Empty' })
-  const invite = (policy = {}) => ada.call('shares.invite', { comment: 'Anyone?', days: 1, policy })
-  const [cancelled, unused, withCircle] = [await invite(), await invite(), await invite({ circles: [empty.id] })]
+  const invite = (circle?: string) => ada.call('shares.invite', { comment: 'Anyone?', days: 1, circle })
+  const [cancelled, unused, withCircle] = [await invite(), await invite(), await invite(empty.id)]
   const reasons = () =>
     Promise.all([cancelled, unused, withCircle].map(async ({ id }) => (await ada.call('shares.get', { share: id })).noRecipients))
   await ada.call('invites.revoke', { id: cancelled.invite.id })
