@@ -25,9 +25,7 @@ it('shows a table of 20,000 rows whole as plain text, and formats its neighbours
 it('folds that table on a link host’s page', () => {
   const { job, restore } = withinLimits(jobOf([unit('table', table(20_000))]))
   const html = restore(hostPage(job, { hasReplies: false, hasFiles: true }).html, escapeForHost)
-  expect(html).toContain(
-    `Show all 20,003 lines</summary><pre class="border rounded p-2 mb-3"><code>${escapeForHost(table(20_000))}<`,
-  )
+  expect(html).toContain(`Show all 20,003 lines</summary><pre><code>${escapeForHost(table(20_000))}<`)
 })
 
 it('stops formatting when many blocks have used up the page’s budget', () => {

@@ -8,7 +8,6 @@ import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.t
 import { feedIds, follow, publish } from '../kit/social/feed.ts'
 import { visit } from '../kit/social/link-host.ts'
 import { plantedChat } from '../kit/social/planted-chat.ts'
-import { widen } from '../kit/social/widened.ts'
 import { plainDevice } from '../kit/sync/plain-device.ts'
 
 type Phone = ReturnType<typeof plainDevice>
@@ -127,17 +126,20 @@ describe('a restore that merges the same account', () => {
     await using ada = await socialNode({ handle: 'ada' })
     await using bo = await socialNode({ handle: 'bo' })
     await using cy = await socialNode({ handle: 'cy' })
-    const share = await publish(ada, 'For one', { people: [bo.address], link: true })
+    const share = await publish(ada, 'For two', { people: [bo.address, cy.address], link: true })
     await ada.call('shares.set-words', { words: ['earlier'] })
     const invite = await ada.call('invites.create', {})
     await using backup = await backUp(ada)
-    await ada.call('shares.edit', { share, policy: { people: [], link: false } })
-    await widen(ada, share, { people: [cy.did] })
+    await ada.call('shares.edit', { share, policy: { people: [cy.did], link: false, permissions: { reshare: true } } })
     await ada.call('shares.set-words', { words: ['later'] })
     await ada.call('invites.revoke', { id: invite.id })
     const later = await publish(ada, 'Only in the replaced store', { link: true })
     await backup.merge()
-    expect((await ada.call('shares.get', { share })).policy).toMatchObject({ people: [], link: false })
+    expect((await ada.call('shares.get', { share })).policy).toMatchObject({
+      people: [cy.did],
+      link: false,
+      permissions: { reshare: false },
+    })
     expect((await ada.call('shares.get-words', {})).words).toEqual(['earlier', 'later'])
     expect((await ada.call('invites.list', {})).items).toMatchObject([{ state: 'revoked' }])
     await expect(ada.call('shares.get', { share: later })).rejects.toMatchObject({ code: 'not-found' })
