@@ -229,9 +229,7 @@ it('reveals no word by any order of Leave out, Trim, Hide and selection', async 
           expect(revealed, `after “${name}”`).toEqual([])
         }
         const leftOut = source.headings?.filter(({ from = '' }) => next.omit?.includes(from as never)) ?? []
-        // Two vague prompts both get the conversation's title as their heading.
-        const staying = source.headings?.filter((one) => !leftOut.includes(one)).map(({ text }) => text) ?? []
-        for (const { text } of leftOut.filter((one) => one.text.length > 20 && !staying.includes(one.text)))
+        for (const { text } of leftOut.filter((one) => one.text.length > 20))
           expect(after.content.units.map((unit) => unit.text).join()).not.toContain(text)
         ;[source, shown] = [next, after]
       }

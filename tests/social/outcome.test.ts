@@ -66,7 +66,7 @@ async function fediverseReply(id, text, isPublic = true) {
 const audiences = [
   ['a circle', () => ({ circles: [circle] })],
   ['named people', () => ({ people: [bo.did, cy.did] })],
-  ['everyone', (share) => widen(ada, share, { public: true })],
+  ['everyone', () => ({ public: true })],
 ] as const
 
 describe('editing a reply', () => {
@@ -146,7 +146,7 @@ describe('editing a reply', () => {
 
   it.each([
     ['private', { public: true }, (share) => ada.call('shares.edit', { share, policy: { public: false, circles: [circle] } })],
-    ['public', { people: [bo.did] }, () => ({ public: true })],
+    ['public', { people: [bo.did] }, (share) => widen(ada, share, { public: true })],
   ])('is refused once the post has become %s', async (_, first, later) => {
     const { id } = await thread(first)
     const own = await reply(ada, id, 'Mine')

@@ -50,9 +50,9 @@ export const changesContent = (given: ShareSource): boolean =>
 const hashOf = (units: readonly Unit[]): string =>
   scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
 
-/** The texts that the user has left out or corrected, and those that readers have now. */
-const takenOut = ({ removed, edits }: Selection, previous: PostContent | undefined): string[] => [
-  ...[...removed, ...(previous?.units.filter((unit) => !isPartHeading(unit)) ?? [])].map(({ text }) => text),
+/** The texts that readers have now, and those that the user has corrected. */
+const takenOut = ({ edits }: Selection, previous: PostContent | undefined): string[] => [
+  ...(previous?.units.flatMap((unit) => (isPartHeading(unit) ? [] : unit.text)) ?? []),
   ...edits.map((note) => note.edits?.original ?? ''),
 ]
 
