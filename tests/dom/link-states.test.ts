@@ -1,4 +1,5 @@
 /** The share dialog offers only what a link can do, and other screens say what a link does now. */
+import { userEvent } from '@testing-library/user-event'
 import { afterAll, beforeEach, expect, it } from 'vitest'
 import { DAY, MINUTE } from '../../node-core/contract/durations.ts'
 import { forTest } from '../kit/cleanup.ts'
@@ -42,6 +43,8 @@ it('makes no link with a later start if only a host could serve it', async () =>
 it('copies a link with a later start from the node’s own address', async () => {
   const server = forTest(await socialNode({ handle: 'cy', settings: { publicUrl: 'https://vivim.example' } }))
   await server.call('web-links.set-host', { url: host.url })
+  // Testing Library removes its clipboard after each file, and files share a process.
+  userEvent.setup()
   await openDraft({ starts: Date.now() + DAY }, server)
   await press('Copy link')
   await shows('The link is copied.')

@@ -16,6 +16,8 @@ it('tags a subject’s chats from the import’s report, until Undo', async () =
   const { node, run, count } = await library()
   await openApp(node, `/import/${run.id}`)
   await press(/^Marathon/)
+  // The library's list has a Select button too, until the search replaces it.
+  await shows('10 results')
   await press('Select')
   await press('Select all')
   await shows('10 selected')
