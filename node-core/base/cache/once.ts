@@ -13,7 +13,7 @@ const MAX_KEYS = 1000
 export const KEY_REUSED = 'This key was already used for something else.'
 
 interface Creation<Result> {
-  /** What a retry must repeat. */
+  /** The request. A retry with the same key must send the same one. */
   input: object
   /** Must call `made` as soon as the thing is stored, because a later step can still fail. */
   create(made: (id: string) => Promise<void>): Promise<Result>
