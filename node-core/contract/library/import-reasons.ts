@@ -99,6 +99,7 @@ export const importReasons = {
   'file-unknown': 'it may hold conversations, but was not recognized; if it is an archive, import it separately',
   'file-unused': 'skipped: it is not a recognized conversation or attachment',
   'files-unused': 'more files skipped for the same reason: {files, number}',
+  'memory-uploaded': 'skipped: a token cannot bring an assistant’s memory; import it in the app or with “vivim import”',
   'link-skipped': 'skipped: it is a link',
   'database-copy': 'the database came without its “-wal” file, so the newest messages may be missing: import its folder',
   'last-line': 'the last line is incomplete and was skipped',

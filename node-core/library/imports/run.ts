@@ -2,6 +2,7 @@
 
 import type { ImportReport } from '../../contract/api/library/imports.ts'
 import type { Source } from '../../contract/content.ts'
+import { documentKindOf } from '../../contract/content.ts'
 import { ignoreErrors, isVivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
 import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
@@ -162,6 +163,8 @@ async function importSource(
   async function add(item: Extract<ImportItem, { type: 'conversation' }>, format: Format | undefined): Promise<void> {
     const { ref, conversation } = item
     const { source, key } = conversation
+    if (upload && documentKindOf(conversation) === 'memory')
+      return note({ type: 'warning', ref, reason: importReason('memory-uploaded') })
     const isStored = async (): Promise<boolean> => (await intake.find(source, key)) !== undefined
     if (onlyDamaged ? !(await intake.needsRepair(source, key)) : isRepair && !(await isStored())) return
     const isDeleted = await intake[keepsDeleted ? 'keepDeleted' : 'isDeleted'](source, key)

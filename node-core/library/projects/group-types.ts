@@ -22,6 +22,14 @@ export interface Download {
   /** The conversations that no other kind of import brought. */
   members: number[]
 }
+/** A document that holds an assistant's memory or instructions. */
+export interface MemoryFacts {
+  conversation: ConversationId
+  source: Source
+  startsPrivate: boolean
+  /** Claude exports one document, which also holds its memories of these projects. It is private while one of them is. */
+  serviceProjects: string[]
+}
 /** Conversations are keyed by their local ids. */
 export interface GroupInput {
   account: Did
@@ -30,6 +38,7 @@ export interface GroupInput {
   folders: ReadonlyMap<string, FolderFacts>
   /** The conversations of coding agents. */
   sessions: ReadonlyMap<number, Source>
+  memories?: ReadonlyMap<number, MemoryFacts>
   downloads: readonly Download[]
   /** See `uploaders`. */
   uploaders?: ReadonlyMap<string, { name: string; import: string }>

@@ -13,6 +13,7 @@ import {
 } from './folders.ts'
 import type { Group, GroupInput, Origin } from './group-types.ts'
 import { homesOf } from './homes.ts'
+import { memoriesWithoutRule } from './memories.ts'
 import { withPlacedSessions } from './placing.ts'
 import { followWork, type OpenQuestion } from './private-work.ts'
 import type { Repository } from './records.ts'
@@ -234,6 +235,9 @@ export function group(input: GroupInput): Groups {
   }
 
   const find = (id: string): Group | undefined => projects.get(targets.get(id) ?? id)
+  for (const [local] of memoriesWithoutRule(input)) hidden.add(local)
+  for (const [local, { source, serviceProjects }] of input.memories ?? [])
+    if (serviceProjects.some((id) => find(idOf('service', source, id))?.rule === 'private')) hidden.add(local)
   const projectOf = (folder: string, repository: Repository | undefined): Group | undefined =>
     find(identify(folder, repository).id)
   const withId = (id: string): number[] => [

@@ -122,11 +122,12 @@ export function projectHandlers(
       const hidden = [...after.private].filter((local) => !before.private.has(local))
       const madePrivate = await idsOf(account, hidden)
       const asked = hidden.filter((local) => after.of(local).privateBy === 'question')
+      const isOwnMemory = (local: number): boolean => named.has(local) && Boolean(before.input.memories?.has(local))
       const effects = {
         project: await viewOf(call, after, project ? after.find(project) : undefined),
         madePrivate: (await shownAmong(reader, account.id, hidden)).size,
         ...(asked.length > 0 && { unanswered: (await shownAmong(reader, account.id, asked)).size }),
-        lifted: (await shownAmong(reader, account.id, lifted)).size,
+        lifted: (await shownAmong(reader, account.id, lifted)).size + lifted.filter(isOwnMemory).length,
         liftsPrivate,
         shares: await sharesOf(call, madePrivate),
         widened: await widenedTokens(call, before, after),

@@ -16,9 +16,10 @@ import { closedDownloads, readDownloads, uploaders } from './downloads.ts'
 import { normalFolder, spellingKey, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group } from './group.ts'
-import type { GroupInput, Origin } from './group-types.ts'
+import type { GroupInput, MemoryFacts, Origin } from './group-types.ts'
 import { type Links, linksOf } from './links.ts'
 import { type Arrival, beganOnBranch, type Changes, locate, type Visit } from './locate.ts'
+import { closeMemories, memoriesWithoutRule, readMemories } from './memories.ts'
 import { withPrivateImports } from './private-imports.ts'
 import {
   conversationChoices,
@@ -63,6 +64,7 @@ interface State {
   unplaced: Map<string, number>
   onBranch: Set<string>
   sessions: Map<number, Source>
+  memories: Map<number, MemoryFacts>
   unsaved: Map<string, Repository>
   unsavedFolders: Map<string, FolderFacts>
   /** The records that `groups` was made from. */
@@ -80,6 +82,7 @@ const emptyState = (): State => ({
   unplaced: new Map(),
   onBranch: new Set(),
   sessions: new Map(),
+  memories: new Map(),
   unsaved: new Map(),
   unsavedFolders: new Map(),
   read: [],
@@ -210,11 +213,9 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
     const [[saved, settings, answers, folders, downloads, copied, tokens], choices] = read
-    await readSessions(
-      account.id,
-      state,
-      rows.map(({ conversation }) => conversation),
-    )
+    const changed = rows.map(({ conversation }) => conversation)
+    await readSessions(account.id, state, changed)
+    await readMemories(deps.library(), account, state.memories, changed)
     const changes = await readHeads(account, state, new Map(rows.map(({ conversation, changed }) => [conversation, changed])))
     const known = new Map([...saved, ...state.unsaved])
     const { learned, unreadable } = await locate(deps.library(), account, deps.finderFor(account.did), known, changes)
@@ -233,6 +234,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       links: new Map(state.links),
       onBranch: new Set(state.onBranch),
       sessions: new Map(state.sessions),
+      memories: new Map(state.memories),
       folders: foldersWith(account, state, folders, unreadable),
       downloads: await readDownloads(reader, account.id, downloads),
       uploaders: tokens,
@@ -249,7 +251,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     })
     state.changed = rows.at(-1)?.changed ?? state.changed
     state.read = read
-    if (sessionsWithoutRule(state.groups).length > 0) deps.onFound(account.id)
+    if (sessionsWithoutRule(state.groups).length + memoriesWithoutRule(state.groups.input).length > 0) deps.onFound(account.id)
     if (questionIds(state.groups) !== asked) deps.onQuestionsChanged?.(account.did)
     return state.groups
   }
@@ -285,9 +287,11 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       atOpen.set(account, { id: row?.id ?? 0, changed: last?.at ?? -1 })
     },
     async save(account) {
-      const sessions = sessionsWithoutRule(await groups(account))
-      if (sessions.length > 0)
-        await context.records(deps.accountAt(account).did).update((batch) => closeSessions(batch, sessions))
+      const [current, records] = [await groups(account), context.records(deps.accountAt(account).did)]
+      const sessions = sessionsWithoutRule(current)
+      if (sessions.length > 0) await records.update((batch) => closeSessions(batch, sessions))
+      const memories = memoriesWithoutRule(current.input).map(([, { conversation }]) => conversation)
+      if (memories.length > 0) await records.update((batch) => closeMemories(batch, memories))
       await store(account, foundFolders, states.get(account)?.unsavedFolders)
       await store(account, foundRepositories, states.get(account)?.unsaved)
     },

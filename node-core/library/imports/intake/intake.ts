@@ -34,7 +34,7 @@ import {
   overflows,
   vouchesOf,
 } from './batch.ts'
-import { restorePrivacy } from './privacy.ts'
+import { closeIfMemory, restorePrivacy } from './privacy.ts'
 import { countItems, findExisting, findImported } from './reads.ts'
 import { restoreStars } from './stars.ts'
 import { createThreadLookup, findPrompted, findThread } from './thread-lookup.ts'
@@ -165,6 +165,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       if (failed) throw failed.error
       // Flush first, so that a duplicate within the export is diffed against its first copy.
       if (pending.has(keyOf(conversation))) await settle()
+      await closeIfMemory(parts, conversation)
       await keepAnnotatedPrompts(conversation)
       const collect = conversation.messages.length >= HUGE_CONVERSATION ? parts.collect : undefined
       collect?.()

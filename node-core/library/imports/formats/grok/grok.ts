@@ -131,6 +131,8 @@ function documentOf(raw: JsonObject, kind: string, index: number): Conversation 
     extra: { ...unmappedFields(raw, documentFields), kind },
   }
   put(conversation, 'title', text(raw['name']) ?? text(raw['title']))
+  if (kind === 'project')
+    conversation.project = { id: text(raw['workspace_id']) ?? id, ...(conversation.title && { name: conversation.title }) }
   put(conversation, 'created', message.time)
   put(conversation, 'updated', time(raw['modify_time']) ?? message.time)
   return conversation

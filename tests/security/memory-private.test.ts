@@ -1,0 +1,83 @@
+/** Assistants' memories that belong to no project are closed to assistants and tokens until the user opens them. */
+import { expect, it } from 'vitest'
+import { type ConversationId, toBase32 } from '../../node-core/contract/ids.ts'
+import { conversationIdFor } from '../../node-core/library/conversations/index.ts'
+import { conversationChoices } from '../../node-core/library/projects/records.ts'
+import { forTest, testFolder } from '../kit/cleanup.ts'
+import { claudeMemories, writeClaudeExport } from '../kit/exports/memories.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { answerOf } from '../kit/nodes/token-calls.ts'
+import { uploaderOn } from '../kit/nodes/uploads.ts'
+
+async function withClaudeExport() {
+  const home = testFolder()
+  const node = forTest(await socialNode({ home }))
+  const again = async (): Promise<void> => {
+    await node.call('imports.open', { paths: [writeClaudeExport(home)] })
+    await node.node.idle()
+  }
+  await again()
+  const id = toBase32(conversationIdFor(node.did, 'claude', 'memories:a1')) as ConversationId
+  return { node, id, again, records: node.context.records(node.did) }
+}
+
+/** Whether an assistant and a token each find the word. */
+async function finds(node: SocialNode, word: string): Promise<boolean[]> {
+  const byAssistant = await node.call('assistant.call', { name: 'test', tool: 'search', input: { query: word } })
+  const byToken = await answerOf(node, 'search.find', { q: word })
+  return [JSON.stringify(byAssistant).includes(word), byToken.text.includes(word)]
+}
+
+it('keeps Claude’s memories private until the user opens them', async () => {
+  const { node, id, again } = await withClaudeExport()
+  expect(await finds(node, 'pomologist')).toEqual([true, true])
+  expect(await finds(node, 'quince')).toEqual([false, false])
+  const open = { conversations: [id], private: false }
+  await expect(node.call('projects.set-private', open)).rejects.toMatchObject({ code: 'lifts-private' })
+  expect(await node.call('projects.set-private', { ...open, lift: true })).toMatchObject({ lifted: 1 })
+  await again()
+  expect(await finds(node, 'quince')).toEqual([true, true])
+})
+
+it('stores the Private record before the memory, for a computer with an earlier release', async () => {
+  const { node, id, records } = await withClaudeExport()
+  const before = await node.call('conversations.get', { conversation: id })
+  expect(before.private).toBe(true)
+  const seen: boolean[] = []
+  const other = [{ account_uuid: 'a2', conversations_memory: 'Rows on Sundays.' }]
+  const second = toBase32(conversationIdFor(node.did, 'claude', 'memories:a2'))
+  await node.call('imports.open', { paths: [writeClaudeExport(testFolder(), other)] })
+  // The background task that adds missing records has not run when the document first shows.
+  await expect
+    .poll(async () => {
+      const isStored = await node.call('conversations.get', { conversation: second }).then(Boolean, () => false)
+      if (isStored) seen.push((await records.get(conversationChoices, second))?.private === true)
+      return seen
+    })
+    .toEqual([true])
+})
+
+it('closes a memory that an earlier release imported without a record', async () => {
+  const { node, id, records } = await withClaudeExport()
+  await records.update((batch) => batch.delete(conversationChoices, id))
+  expect(await finds(node, 'quince')).toEqual([false, false])
+  await node.node.idle()
+  expect(await records.get(conversationChoices, id)).toEqual({ private: true })
+})
+
+it('closes Claude’s opened memories while they hold the memory of a private project', async () => {
+  const { node, id } = await withClaudeExport()
+  await node.call('projects.set-private', { conversations: [id], private: false, lift: true })
+  expect(await finds(node, 'lease')).toEqual([true, true])
+  const [project] = (await node.call('projects.list', {})).items
+  await node.call('projects.update', { project: project?.id ?? '', rule: 'private' })
+  expect(await finds(node, 'lease')).toEqual([false, false])
+})
+
+it('takes no memory from an upload token', async () => {
+  const node = forTest(await socialNode({ home: testFolder() }))
+  const answer = await (await uploaderOn(node)).send(JSON.stringify(claudeMemories), { name: 'memories.json' })
+  expect(answer.status).toBeLessThan(300)
+  await node.node.idle()
+  expect((await node.call('search.find', { q: 'quince' })).items).toEqual([])
+})
