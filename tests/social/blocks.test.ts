@@ -31,12 +31,16 @@ it('takes earlier private posts back from the blocked person alone', async () =>
   await using world = await startThree()
   const { ada, bo, cy, publish, block } = world
   const ids = [await publish(ada, 'To the circle', inCircle), await publish(ada, 'To both', { people: [bo.did, cy.did] })]
+  await cy.call('feed.reply', { id: ids[0], text: 'Nice' })
+  await world.settle()
   const received = postMessagesAt(cy)
   await block()
   await world.wait(DAY)
   expect(await feedIds(bo, { person: ada.did })).toEqual([])
-  expect((await feedIds(cy)).sort()).toEqual(ids.sort())
-  expect(received).toEqual([])
+  expect((await feedIds(cy)).sort()).toEqual(ids.toSorted())
+  expect(await replyTexts(cy, ids[0])).toEqual(['Nice'])
+  // The circle's post comes again, because members must stop passing it on.
+  expect(received).toEqual([postGroup.type])
 })
 
 it('returns only the posts from before the block after unblocking', async () => {
@@ -51,7 +55,8 @@ it('returns only the posts from before the block after unblocking', async () => 
   await cy.call('feed.reply', { id: during, text: 'He was' })
   const received = postMessagesAt(cy)
   await unblock()
-  expect(received).toEqual([])
+  // Only the post from before the block comes again, which members may pass on once more.
+  expect(received).toEqual([postGroup.type])
   await ada.call('shares.edit', { share: during, comment: 'Bo was very rude' })
   await world.wait(2 * DAY)
   expect(await feedIds(bo)).toEqual([before])
@@ -83,13 +88,13 @@ it('deletes for the circle a reply that a blocked member wrote before the withdr
   const { ada, bo, cy, visit, visits } = world
   const id = await visit(ada, () => post(ada))
   await visits(bo, cy)
-  await visit(ada, () => ada.call('people.block', { who: bo.did }))
-  // Bo replies before his node has read its mail.
-  await bo.start()
-  await bo.call('feed.reply', { id, text: 'Rude' })
-  await world.wait(60_000)
-  await bo.stop()
+  await visit(bo, () => bo.call('feed.reply', { id, text: 'Rude' }))
   expect(await visit(cy, () => replyTexts(cy, id))).toEqual(['Rude'])
+  // Ada blocks Bo before her node has read its mail.
+  await ada.start()
+  await ada.call('people.block', { who: bo.did })
+  await world.wait(60_000)
+  await ada.stop()
   await visit(ada)
   expect(await visit(cy, () => replyTexts(cy, id))).toEqual([])
 })

@@ -37,6 +37,7 @@ const endings = {
   'revokes the post': ({ ada, post }) => ada.call('shares.revoke', { share: post }),
   'hides a word': ({ ada, post }) => ada.call('shares.edit', { share: post, redact: ['leaving'] }),
   'forbids saving': ({ ada, post }) => ada.call('shares.edit', { share: post, policy: { permissions: { save: false } } }),
+  'blocks a member': ({ ada, cy }) => ada.call('people.block', { who: cy.did }),
   'blocks the copy’s owner': ({ ada, bo }) => ada.call('people.block', { who: bo.did }),
 }
 

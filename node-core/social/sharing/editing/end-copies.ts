@@ -118,16 +118,19 @@ export function createCopyEnding(deps: EditingServices, signal: AbortSignal) {
   return {
     /** Call on the home node, before the share is sent. */
     limit,
-    /** Release 0.10.0 let readers copy a post with exceptions, and did not limit a post that held a copy. Sends both again, once. */
+    /** Sends a post again, once, if release 0.10.0 let it be copied despite an exception or a block, or did not limit a copy in it. */
     async limitStored(account: Did): Promise<void> {
       const records = context.records(account)
       // Shares may still come by sync to a computer that has none.
       if ((await records.isEmpty(shares)) || !(await checked.isEmpty(account))) return
       const hasCopies = await mayHaveCopy(deps, account)
-      await mark(
-        account,
-        async (share) => share.policy.except.length > 0 || (hasCopies && (await copiesOf(account, share)).length > 0),
-      )
+      const hasBlocks = (await deps.people.blocked(account)).length > 0
+      await mark(account, async (share) => {
+        const { except, circles } = share.policy
+        return (
+          except.length > 0 || (hasBlocks && circles.length > 0) || (hasCopies && (await copiesOf(account, share)).length > 0)
+        )
+      })
       await checked.put(account, '', true).catch(ignoreErrors('storage-full', 'quota-exceeded'))
     },
     /** A change is delivered again after a crash, so marking after the feed has stored it loses nothing. */

@@ -17,7 +17,7 @@ export const progress = z.object({
   wholePost: z.object({ sent: time, isDue: z.boolean() }).optional(),
   /** Recipients handed this edition back after a restore, so who else has it is unknown. */
   returned: z.boolean().optional(),
-  /** The blocked people who were sent a withdrawal that is later than `version`. */
+  /** The blocked people from whom the share was withdrawn. They get it back when their block ends. */
   withdrawnFrom: z.array(z.string()).optional(),
   /** Ids of messages with this edition that may still be queued. */
   messages: z.array(z.string()),

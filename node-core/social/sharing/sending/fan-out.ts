@@ -42,9 +42,6 @@ export async function situationOf(
   const sent = before.published === undefined ? new Map<string, string>() : await sentTo(batch, share.id)
   if (before.isPublic && isNewEdition(before, target))
     for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
-  // Withdraw again, because members could pass on the new version, which supersedes the earlier withdrawal.
-  if (before.withdrawnFrom && isNewEdition(before, target) && Object.keys(target.scopes).length > 0)
-    for (const who of before.withdrawnFrom) if (await deps.people.isBlocked(account, who)) sent.set(who, '')
   const formerCircles = new Map<string, ReadonlySet<string>>()
   for (const [scope, epoch] of Object.entries(before.scopes ?? {})) {
     const roster = scope === 'public' || scope in target.scopes ? undefined : await deps.circles.roster(account, scope)

@@ -6,7 +6,7 @@ import type { FeatureHooks } from '../../../base/feature.ts'
 import type { RecordBatch } from '../../../base/records/index.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { isNewEdition, liveClaims, type PlannedClaim } from '../rules/fan-out-plan.ts'
-import { postDelete, postProof } from '../rules/messages.ts'
+import { postProof } from '../rules/messages.ts'
 import { loadAccess, stateOf } from '../store/access.ts'
 import { dayOf, fromBytes, itemId, PUBLIC_DAYS, scopeOf } from '../store/claims.ts'
 import { progresses } from '../store/collections.ts'
@@ -40,9 +40,6 @@ export function signSharesAgain(deps: SendingServices): FeatureHooks {
     if (!snapshot) return
     const prove = createProver(deps, batch, next, snapshot)
     for (const claim of claims) await prove([claim], claim.to ? [claim.to] : [])
-    // Withdraw again. Otherwise the new version supersedes the withdrawal, and members could pass the post on to a blocked person.
-    const blocked = (await deps.people.blocked(account)).filter((who) => progress.withdrawnFrom?.includes(who))
-    if (blocked.length > 0) delivery.send(batch, account, postDelete, { key: access.share.key, revision: version }, blocked)
     batch.put(progresses, id, next.progress)
   }
 

@@ -76,7 +76,7 @@ export async function audienceOf(
  * is left out if an exception, a view limit, a block or a removal that waits for the owner narrows it.
  */
 export async function scopesOf(
-  deps: Pick<StoreServices, 'context' | 'people'>,
+  deps: Pick<StoreServices, 'people'>,
   access: Access,
   published: number,
 ): Promise<Record<string, number>> {
@@ -91,16 +91,14 @@ export async function scopesOf(
   for (const roster of rosters) {
     const { id, removing, history, awaitedSince } = roster
     const epoch = share.epochs[id] ?? 0
-    // What was sent before a removal or a block need not be sent again.
+    // What was sent before a removal need not be sent again.
     const wasSent = progress.scopes?.[id] !== undefined && progress.edition === editionOf(share)
     if (removing.size > 0 && !wasSent) continue
     // Someone who is not a member yet could get the post from the others before this node hears that they joined.
     const mayJoin = history || awaitedSince <= epoch
     if (madeDuringBlockOf.some((who) => isReader(roster, who) || (mayJoin && isDid(who)))) continue
-    // A blocked member's node refuses what others pass on, provided that it gets a withdrawal.
-    const members = blocked.filter((who) => isReader(roster, who) && !(wasSent && progress.withdrawnFrom?.includes(who)))
-    const sent = wasSent && members.length > 0 ? await sentTo(deps.context.records(account), share.id) : undefined
-    if (members.every((who) => sent?.has(who) || predatesReader(roster, who, epoch))) scopes[id] = epoch
+    // Members pass on and copy a post for the whole circle, and cannot know whom its author has blocked.
+    if (blocked.every((who) => !isReader(roster, who) || predatesReader(roster, who, epoch))) scopes[id] = epoch
   }
   return scopes
 }
