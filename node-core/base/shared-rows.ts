@@ -13,6 +13,8 @@ export interface RowKind<T = unknown> {
   keys?(account: Did): Promise<readonly string[]>
   /** For the rows of a cache whose values name their own keys. */
   keyOf?: { of(value: T): string }['of'] | undefined
+  /** For the rows of a cache that quote what others may take back. A merge replaces each with the previous store's, or deletes it. */
+  quotingKeyOf?: { of(value: T): string }['of'] | undefined
   read(account: Did, key: string): Promise<T | undefined>
   /** Applies another computer's change. `value` is undefined for a deletion. */
   write(account: Did, key: string, value: T | undefined): Promise<unknown>

@@ -26,6 +26,7 @@ import { carryOverPrivate } from '../../library/projects/carry-over.ts'
 import { readEvents } from '../../log/read.ts'
 import type { MergeSide } from './merge-side.ts'
 import { repeatRestrictions } from './repeat.ts'
+import { repeatQuoteChanges } from './repeat-quotes.ts'
 
 /** A deleted row has no id left, and its version is the position of the event that deleted it. */
 async function deletedId({ context, account }: MergeSide, { version }: StoredRow): Promise<Uint8Array | undefined> {
@@ -36,7 +37,10 @@ async function deletedId({ context, account }: MergeSide, { version }: StoredRow
 /** Resolves once the import is queued, which outlives the node. */
 export async function mergeLibraries(from: MergeSide, into: MergeSide): Promise<void> {
   const { account, library, context } = from
-  if (account.did === into.account.did) await repeatRestrictions(from, into)
+  if (account.did === into.account.did) {
+    await repeatQuoteChanges(from, into)
+    await repeatRestrictions(from, into)
+  }
   const [groups, ownGroups] = [await from.groupsOf(account.id), await into.groupsOf(into.account.id)]
   // If damage hides what the rules were, nothing counts as open.
   const { open } = (await from.scopeOf(account.did, {})().catch(ignoreErrors())) ?? {}

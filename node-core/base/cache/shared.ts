@@ -7,7 +7,7 @@ import type { Cache } from './types.ts'
 /** How many of the existing values a new computer gets. */
 const FIRST_VALUES = 500
 
-interface SharedOptions<T> extends CacheOptions<T>, Pick<RowKind, 'isMinor'> {
+interface SharedOptions<T> extends CacheOptions<T>, Pick<RowKind<T>, 'isMinor' | 'quotingKeyOf'> {
   /** Without it, a new computer gets only later changes. */
   keyOf?(value: T): string
 }
@@ -16,12 +16,13 @@ export function createSharedCache<T>(
   context: ContextWith<'clock' | 'sharedRows' | 'storage'>,
   options: SharedOptions<T>,
 ): Cache<T> {
-  const { name, isMinor, keyOf } = options
+  const { name, isMinor, keyOf, quotingKeyOf } = options
   const cache = createCache(context, options)
   const changed = context.sharedRows.define<T>({
     name,
     isMinor,
     keyOf,
+    quotingKeyOf,
     keys: async (account) => (keyOf ? (await cache.list(account, { limit: FIRST_VALUES })).items.map(keyOf) : []),
     read: cache.get,
     write: (account, key, value) => (value === undefined ? cache.delete(account, key) : cache.put(account, key, value)),

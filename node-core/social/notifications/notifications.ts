@@ -62,6 +62,7 @@ export function createNotifications(
     // The feed lists a post as news when it gets a reply.
     subject: { notifications: 'any', timeline: ({ kind }) => kind === 'reply' || kind === 'mention' },
     time: ({ time }) => time,
+    quotingKeyOf: idOf,
     groups: (notice) => {
       const circle = circleOfPost(notice)
       const state = notice.isSeen ? SEEN : isCountedElsewhere(notice) ? ELSEWHERE : []
