@@ -1,10 +1,14 @@
 /** Does each step on the nodes, as the app would. */
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
+import { uploaderOn } from '../kit/nodes/uploads.ts'
 import { HOUR } from '../network/simulator/chance.ts'
 import type { Image, Machine } from '../network/simulator/machine.ts'
 import { nodeOf } from '../network/simulator/own-computers.ts'
-import { type Audience, byId, type Conversation, NAMES, type Person, type State, wordOf } from './state.ts'
-import { groupOf, idOf, type Kind, type Step } from './steps.ts'
+import { groupOf } from './group-steps.ts'
+import { answerOf } from './reads.ts'
+import { type Audience, byId, type Conversation, isUntitled, NAMES, type Person, type State, wordOf } from './state.ts'
+import { idOf, type Kind, type Step } from './step-inputs.ts'
+import { uploadedConversation } from './steps.ts'
 import { exportOf, importFile, type ReadersWorld, textOf } from './world.ts'
 
 /** For each protective method, the step that calls it. */
@@ -30,6 +34,8 @@ export const protectiveSteps: Record<string, Kind> = {
   'shares.revoke': 'revoke',
   'shares.unfollow': 'follow',
   'consents.answer': 'answer',
+  'uploads.allow': 'allowUpload',
+  'uploads.undo': 'undoUpload',
 }
 
 /** The protective methods without a step, by the reason. */
@@ -47,7 +53,6 @@ export const protectiveWithoutStep: Record<string, string[]> = {
     ...['invites.revoke', 'reports.take-down', 'delta-chat.remove', 'delta-chat.revoke-device', 'delta-chat.revoke-phone'],
     ...['web-links.check', 'connectors.turn-off'],
   ],
-  'It concerns what an upload token has brought, and this world has no such token': ['uploads.allow', 'uploads.undo'],
   'An anonymous post has no author to decide, and the simulator’s `anonymous` schedules cover it': ['anonymous-posts.delete'],
 }
 
@@ -97,14 +102,22 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
     const omit = leaveOut === undefined ? undefined : await messagesOf(scene, conversation, leaveOut)
     return { items, omit, ...(mark ? { accept: [mark.id] } : { redact: hide ? [hide] : [] }) }
   }
+  async function suggestedPart({ call }: Scene, conversation: string | undefined) {
+    const items = [id(conversation)]
+    const [{ heading: text, from }] = (await call('shares.describe-parts', { items })).items
+    return { items, text, from }
+  }
   const edit = async ({ call }: Scene, post: string, change: object): Promise<void> =>
     keep(post, await call('shares.edit', { share: id(post), ...change }))
 
   return {
     async editPassage({ conversation }, { call, state }) {
       const { items } = await call('conversations.units', { conversation: id(conversation) })
-      const text = `Yes, ${textOf(wordOf('edit', state.now))}.`
-      keep(`edit of ${conversation}`, await call('units.edit', { unit: items[1].id, text }))
+      const words = textOf(wordOf('edit', state.now))
+      const [at, text] = isUntitled(byId(state.conversations, conversation))
+        ? [0, `Is it true that ${words}?`]
+        : [1, `Yes, ${words}.`]
+      keep(`edit of ${conversation}`, await call('units.edit', { unit: items[at].id, text }))
     },
     undoEdit: ({ conversation }, { call }) => call('notes.delete', { note: id(`edit of ${conversation}`) }),
     note: ({ conversation }, { call, state }) =>
@@ -136,8 +149,15 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
       }
       const input = { ...(await sourceOf(scene, step as never)), comment: textOf(wordOf('post', scene.state.now)), policy, draft }
       const consent = ask && { stakeholders: [did(ask)], rule: 'unanimous' }
-      keep(idOf('post', scene.state.now), await scene.call('shares.create', { ...input, ...consent, quote: id(quote) }))
+      const headings = step.headed ? [await suggestedPart(scene, step.conversation)] : undefined
+      keep(idOf('post', scene.state.now), await scene.call('shares.create', { ...input, ...consent, headings, quote: id(quote) }))
     },
+    async shareAgain({ post, audience }, { call, state: { now } }) {
+      const input = { from: id(post), comment: textOf(wordOf('post', now)), policy: policyOf(audience) }
+      keep(idOf('post', now), await call('shares.create', input))
+    },
+    addPart: async ({ post, conversation }, scene) =>
+      scene.call('shares.update', { share: id(post), add: [await suggestedPart(scene, conversation)], replace: true }),
     confirm: async ({ post }, { call }) => keep(post, await call('shares.confirm', { share: id(post) })),
     async restrict({ post, hide, leaveOut, meanwhile }, scene) {
       const { source } = await scene.call('shares.get', { share: id(post) })
@@ -167,7 +187,29 @@ export function actionsIn(world: ReadersWorld): { [K in Kind]: (step: Step<K>, s
     removeCopy: ({ post }, { call }) => call('feed.remove-copy', { id: id(post) }),
     reply: async ({ post }, { call, state: { now } }) =>
       keep(idOf('reply', now), await call('feed.reply', { id: id(post), text: textOf(wordOf('reply', now)) })),
+    editReply: ({ reply }, { call, state }) =>
+      call('feed.edit-reply', { id: id(reply), text: textOf(wordOf('reply', state.now)) }),
+    pinReply: ({ reply }, { call }) => call('feed.pin-reply', { id: id(reply) }),
     deleteReply: ({ reply }, { call }) => call('feed.delete-reply', { id: id(reply) }),
+    reshare: ({ post }, { call }) => call('feed.reshare', { id: id(post) }),
+
+    saveFile: async (step, scene) =>
+      world.files.push((await scene.call('shares.file', (await sourceOf(scene, step as never)) ?? {})).html),
+    async exportCircle({ group }, { machine }) {
+      await settle(11_000, 60_000)
+      world.files.push(await answerOf(machine, { kind: 'local', account: machine.did }, 'export.circle', { circle: id(group) }))
+    },
+    async upload({ conversation }, { machine, state }) {
+      const name = idOf('upload', state.now)
+      const uploader = await uploaderOn(machine, name)
+      ids.set(name, uploader.id)
+      const file = exportOf(state, byId(state.conversations, conversation) ?? uploadedConversation(state.now), ids)
+      const answer = await uploader.send(file, { name: 'conversations.json' })
+      if (answer.state !== 'imported') throw new Error(JSON.stringify(answer))
+      for (const { id } of await uploader.brought()) ids.set(`brought by ${name}`, id)
+    },
+    allowUpload: ({ upload, to }, { call }) => call('uploads.allow', { token: id(upload), assistants: to }),
+    undoUpload: ({ upload }, { call }) => call('uploads.undo', { token: id(upload) }),
 
     block: ({ who }, { call }) => call('people.block', { who: did(who) }),
     unblock: ({ who }, { call }) => call('people.unblock', { who: did(who) }),

@@ -1,6 +1,18 @@
 /** For each kind, draws a step that a user could take in the model's present state, or nothing. */
 import type { chanceOf } from '../network/simulator/chance.ts'
-import { asShown, awaitsConsent, isPrivate, mayBeCopied, maySend, readsPost, throughCircle, wasDeleted, widens } from './model.ts'
+import { groupOf } from './group-steps.ts'
+import {
+  asShown,
+  awaitsConsent,
+  copiesIn,
+  isPrivate,
+  mayBeCopied,
+  maySend,
+  readsPost,
+  throughCircle,
+  wasDeleted,
+  widens,
+} from './model.ts'
 import {
   type Audience,
   areApart,
@@ -14,10 +26,13 @@ import {
   PEOPLE,
   type Person,
   type Post,
+  type Reply,
   type State,
+  sourcesOf,
+  versionOf,
   without,
 } from './state.ts'
-import { groupOf, type Kind, type Step } from './steps.ts'
+import type { Kind, Step } from './step-inputs.ts'
 
 type Drawn<K extends Kind> = Omit<Step<K>, 'kind'> | false | undefined
 
@@ -32,7 +47,10 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
   const isImported = ({ id }: Conversation): boolean => id.startsWith('import')
   const sourceOf = (post: Post): Conversation => byId(state.conversations, post.source)
   const isCurrent = (post: Post): boolean =>
-    sourceOf(post)?.version === post.version && !isPrivate(state, post.source) && !wasDeleted(state, post.source)
+    Boolean(post.source) &&
+    versionOf(state, post) === post.version &&
+    !isPrivate(state, sourcesOf(post)) &&
+    !wasDeleted(state, sourcesOf(post))
   /** Changes to other shares ask for consent again, or mean something else. */
   const isPlain = (post: Post): boolean => post.state === 'sent' && !post.stakeholder && !post.timing && !post.isInDoubt
 
@@ -67,6 +85,7 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
     const hasIt = mayRemove && throughCircle(state, post, circle.owner) === MUST && readsPost(state, post, circle.owner) === MUST
     return hasIt && !post.isInDoubt && { actor: circle.owner, group: circle.id }
   }
+  const certainReplies = (): Reply[] => state.replies.filter(({ isDeleted, isInDoubt }) => !isDeleted && !isInDoubt)
   const ofCircle = (circle = pick(state.circles)) => circle && { actor: circle.owner, group: circle.id }
   const pair = (actor = anyone()) => ({ actor, who: pick(othersThan(actor)) })
 
@@ -114,7 +133,7 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
         (post, reader) =>
           post.source &&
           (post.author === reader || mayBeCopied(state, post)) &&
-          (post.author !== reader || isPlain(post)) &&
+          (post.author !== reader || (isPlain(post) && post.parts.length === 0)) &&
           !state.conversations.some(({ owner, savedPost }) => owner === reader && savedPost === post.id),
       ),
     alwaysHide() {
@@ -128,12 +147,15 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
       if (maySend(state, choices.conversation, audience) === MAY) return false
       if (!maySend(state, choices.conversation, audience)) return { actor, ...choices, audience, isForbidden: true }
       const friends = othersThan(actor).filter((other) => follows(actor, other) && follows(other, actor))
-      const plain = { actor, ...choices, audience }
-      const quote = ofReader(
-        (post) =>
-          post.author !== actor && friends.includes(post.author) && !post.audience.forbidsQuotes && mayBeCopied(state, post),
+      const plain = { actor, ...choices, audience, headed: choices.conversation ? sometimes(3, true) : undefined }
+      const quote = ofReader((post) => post.author !== actor && friends.includes(post.author), actor)?.post
+      const quoted = byId(state.posts, quote)
+      const quoting = {
         actor,
-      )?.post
+        audience,
+        quote,
+        isForbidden: quoted && (quoted.audience.forbidsQuotes || !mayBeCopied(state, quoted)),
+      }
       return pick([
         plain,
         plain,
@@ -145,9 +167,25 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
         { ...plain, timing: 'expiring' as const },
         { ...plain, draft: true },
         { ...plain, ask: pick(friends), timing: sometimes(2, 'expiring' as const) },
-        { actor, audience, quote },
-        { actor, audience, quote },
+        quoting,
+        quoting,
       ])
+    },
+    shareAgain() {
+      const step = ofPost((post) => isPlain(post) && !wasDeleted(state, sourcesOf(post)))
+      const audience = step && audienceFor(step.actor)
+      const level = step && audience && maySend(state, sourcesOf(byId(state.posts, step.post)), audience)
+      return step && audience && level !== MAY && { ...step, audience, isForbidden: !level }
+    },
+    addPart() {
+      const step = ofPost(
+        (post) => isPlain(post) && isCurrent(post) && !post.isFollowing && copiesIn(state, post.source).length === 0,
+      )
+      const post = byId(state.posts, step?.post)
+      const fits = (one: Conversation): boolean =>
+        isImported(one) && one.owner === post.author && !sourcesOf(post).includes(one.id) && !wasDeleted(state, one.id)
+      const part = step && pick(state.conversations.filter(fits))
+      return part && { ...step, conversation: part.id, isForbidden: isPrivate(state, part.id) }
     },
     confirm: () =>
       ofPost(
@@ -158,7 +196,7 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
           !people.some((one) => blocks(state, author, one)) &&
           (!circle || byId(state.circles, circle)?.members[author]?.isViewer !== true) &&
           (!circle || byId(state.circles, circle)?.members[author]),
-        (post) => ({ isForbidden: isPrivate(state, post.source) }),
+        (post) => ({ isForbidden: isPrivate(state, sourcesOf(post)) }),
       ),
     restrict: () =>
       ofPost(
@@ -171,13 +209,13 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
     showAll: () => ofPost((post) => isPlain(post) && isCurrent(post) && post.hidden.length + post.leftOut.length > 0),
     setAudience: () =>
       ofPost(
-        (post) => isPlain(post) && !wasDeleted(state, post.source),
+        (post) => isPlain(post) && !wasDeleted(state, sourcesOf(post)),
         (post, audience = audienceFor(post.author)) => {
-          const isQuoted = state.posts.some(({ quotes }) => quotes === post.id) && !isPrivate(state, post.source)
+          const isQuoted = state.posts.some(({ quotes }) => quotes === post.id) && !isPrivate(state, sourcesOf(post))
           if (isQuoted && oneIn(2)) return { audience: { ...post.audience, forbidsQuotes: !post.audience.forbidsQuotes } }
           // What is forbidden here is always wider than before, so that no narrowing is lost with the refusal.
           if (widens(post.audience, audience)) return { audience, isForbidden: true }
-          if (maySend(state, post.source, audience) === MUST) return { audience }
+          if (maySend(state, sourcesOf(post), audience) === MUST) return { audience }
           return { audience: { ...post.audience, public: true }, isForbidden: true }
         },
       ),
@@ -189,14 +227,19 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
       ),
     update: () =>
       ofPost(
-        (post) => isPlain(post) && post.source && sourceOf(post).version > post.version && !wasDeleted(state, post.source),
-        (post) => ({ isForbidden: isPrivate(state, post.source) }),
+        (post) => isPlain(post) && post.source && versionOf(state, post) > post.version && !wasDeleted(state, sourcesOf(post)),
+        (post) => ({ isForbidden: isPrivate(state, sourcesOf(post)) }),
       ),
     follow: () =>
       ofPost(
         (post) =>
           post.isFollowing ||
-          (isPlain(post) && isCurrent(post) && isImported(sourceOf(post)) && !post.audience.public && !post.audience.link),
+          (isPlain(post) &&
+            isCurrent(post) &&
+            isImported(sourceOf(post)) &&
+            post.parts.length === 0 &&
+            !post.audience.public &&
+            !post.audience.link),
         (post) => ({ to: !post.isFollowing }),
       ),
     answer: () =>
@@ -221,8 +264,45 @@ export function drawers(state: State, { below, pick }: ReturnType<typeof chanceO
           othersThan(post.author).some((other) => readsPost(state, post, other) === MUST) &&
           !byId(state.circles, post.audience.circle)?.members[reader]?.isViewer,
       ),
+    editReply() {
+      const isEditable = (reply: Reply, post = byId(state.posts, reply.post)): boolean =>
+        reply.wasPublic === Boolean(post.audience.public) &&
+        !byId(state.circles, post.audience.circle)?.members[reply.author]?.isViewer
+      const reply = recent(certainReplies().filter((one) => isEditable(one)))
+      return reply && { actor: reply.author, reply: reply.id }
+    },
+    pinReply() {
+      const reply = recent(certainReplies())
+      return reply && { actor: byId(state.posts, reply.post).author, reply: reply.id }
+    },
+    reshare() {
+      const step = ofReader((post, reader) => post.author !== reader)
+      return step && { ...step, isForbidden: !byId(state.posts, step.post).audience.public }
+    },
+    saveFile(actor = anyone(), choices = choicesFor(actor)) {
+      return (
+        choices.conversation !== undefined && {
+          actor,
+          ...choices,
+          isForbidden: !maySend(state, choices.conversation, { link: true }),
+        }
+      )
+    },
+    exportCircle(circle = pick(state.circles)) {
+      return circle && { actor: pick(membersOf(circle)), group: circle.id }
+    },
+    upload: () => ({
+      actor: 'ada',
+      conversation: sometimes(2, pick(state.conversations.filter((one) => isImported(one) && one.owner === 'ada')).id),
+    }),
+    allowUpload(upload = recent(state.uploads.filter(({ isUndone }) => !isUndone))) {
+      return upload && { actor: 'ada', upload: upload.id, to: !upload.isAllowed }
+    },
+    undoUpload(upload = recent(state.uploads.filter(({ isUndone }) => !isUndone))) {
+      return upload && oneIn(2) && { actor: 'ada', upload: upload.id }
+    },
     deleteReply() {
-      const reply = recent(state.replies.filter(({ isDeleted, isInDoubt }) => !isDeleted && !isInDoubt))
+      const reply = recent(certainReplies())
       return reply && { actor: pick([reply.author, byId(state.posts, reply.post).author]), reply: reply.id }
     },
 

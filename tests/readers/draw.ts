@@ -3,7 +3,8 @@ import { chanceOf } from '../network/simulator/chance.ts'
 import { drawers } from './draw-step.ts'
 import { readsPost } from './model.ts'
 import { byId, firstState, MUST, othersThan, type Post } from './state.ts'
-import { apply, type Kind, type Step } from './steps.ts'
+import type { Kind, Step } from './step-inputs.ts'
+import { kinds as allKinds, apply } from './steps.ts'
 
 const STEPS = 24
 const STEPS_AFTER_RESTORE = 4
@@ -25,14 +26,18 @@ const COMMON: Kind[] = [
 /** A schedule has only a few of these features, so that their steps meet often. */
 const FEATURES: Kind[][] = [
   ['editPassage', 'undoEdit', 'update'],
+  ['editPassage', 'update', 'addPart', 'restrict'],
   ['setPrivate', 'setPrivate'],
   ['setPrivate', 'fork'],
   ['delete', 'importAgain', 'note'],
   ['importAgain', 'update', 'follow'],
   ['save', 'save', 'fork'],
   ['restrict', 'restrict', 'showAll', 'alwaysHide'],
-  ['setAudience', 'setAudience', 'setTiming'],
+  ['setAudience', 'setAudience', 'setTiming', 'shareAgain'],
   ['reply', 'deleteReply', 'removeCopy'],
+  ['reply', 'editReply', 'editReply', 'pinReply', 'reshare'],
+  ['saveFile', 'exportCircle', 'save'],
+  ['upload', 'allowUpload', 'allowUpload', 'undoUpload', 'setPrivate', 'delete'],
   ['block', 'unblock'],
   ['block', 'unblock', 'befriend', 'endFollow'],
   ['removeMember', 'leave', 'addMember', 'addMember'],
@@ -44,7 +49,7 @@ const FEATURES: Kind[][] = [
 ]
 const FEATURES_IN_SCHEDULE = 5
 /** These need an answer from the others, so whoever is absent comes back first. */
-const NEED_EVERYONE: Kind[] = ['addMember', 'befriend', 'backUp', 'restore', 'deleteChat']
+const NEED_EVERYONE: Kind[] = ['addMember', 'befriend', 'backUp', 'restore', 'deleteChat', 'exportCircle']
 
 export function drawSchedule(seed: number): Step[] {
   const chance = chanceOf(`readers/${seed}`)
@@ -80,9 +85,13 @@ export function drawSchedule(seed: number): Step[] {
     const post = step.kind === 'block' && state.posts.findLast(isReadable)?.id
     const group = step.kind === 'removeMember' && byId(state.chats, step.group)?.id
     if (state.absent || !(post || group)) return false
+    const own = state.replies.find(
+      (one) => one.post === post && one.author === who && !one.isDeleted && !one.isInDoubt && !one.wasPublic,
+    )
+    const writing = own ? { kind: 'editReply', reply: own.id } : post ? { kind: 'reply', post } : { kind: 'send', group }
     push({ kind: 'goAway', actor: who, how: 'disconnected' })
     push(step)
-    push({ actor: who, isForbidden: true, ...(post ? { kind: 'reply', post } : { kind: 'send', group: group as string }) })
+    push({ actor: who, isForbidden: true, ...writing } as Step)
     gather()
     return true
   }
@@ -117,4 +126,20 @@ export function drawSchedule(seed: number): Step[] {
   }
   gather()
   return steps
+}
+
+/** A few of `seeds` that together draw every kind of step that any of them draws. */
+export function seedsForEveryKind(seeds: readonly number[]): number[] {
+  const drawn = seeds.map((seed) => ({
+    seed,
+    kinds: new Set(drawSchedule(seed).flatMap((step) => (step.isForbidden ? [] : step.kind))),
+  }))
+  const chosen: number[] = []
+  for (let missing = new Set(allKinds); ;) {
+    const gain = ({ kinds }: (typeof drawn)[number]): number => kinds.intersection(missing).size
+    const best = drawn.reduce((one, other) => (gain(other) > gain(one) ? other : one))
+    if (gain(best) === 0) return chosen
+    chosen.push(best.seed)
+    missing = missing.difference(best.kinds)
+  }
 }

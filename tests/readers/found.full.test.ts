@@ -78,6 +78,49 @@ it.each([
       { actor: 'ada', kind: 'setAudience', post: 'post1', audience: { circle: 'Friends' }, isForbidden: true },
     ],
   ],
+  [
+    'a saved copy does not reach a member whom its author blocks later',
+    [
+      { actor: 'ada', kind: 'share', conversation: 'import0', audience: { circle: 'Friends' } },
+      { actor: 'bo', kind: 'save', post: 'post1' },
+      { actor: 'ada', kind: 'block', who: 'cy' },
+      { actor: 'bo', kind: 'share', conversation: 'copy2', audience: { circle: 'Friends' }, isForbidden: true },
+    ],
+  ],
+  [
+    'a shared copy cannot be quoted in public',
+    [
+      { actor: 'bo', kind: 'share', conversation: 'import2', audience: { circle: 'Friends', forbidsQuotes: true } },
+      { actor: 'cy', kind: 'save', post: 'post1' },
+      { actor: 'cy', kind: 'share', conversation: 'copy2', audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'share', quote: 'post3', audience: { public: true }, isForbidden: true },
+    ],
+  ],
+  [
+    'a corrected question leaves the title and the heading',
+    [
+      { actor: 'ada', kind: 'share', conversation: 'import9', headed: true, audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'editPassage', conversation: 'import9' },
+      { actor: 'ada', kind: 'update', post: 'post1' },
+    ],
+  ],
+  [
+    'a question that is left out after a part was added leaves the title and the heading',
+    [
+      { actor: 'ada', kind: 'share', conversation: 'import9', audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'addPart', post: 'post1', conversation: 'import0' },
+      { actor: 'ada', kind: 'restrict', post: 'post1', leaveOut: 0 },
+    ],
+  ],
+  [
+    'a merge brings back no notification of a revoked post',
+    [
+      { actor: 'bo', kind: 'share', conversation: 'import2', audience: { circle: 'Friends' } },
+      { actor: 'ada', kind: 'backUp' },
+      { actor: 'bo', kind: 'revoke', post: 'post1' },
+      { actor: 'ada', kind: 'restore', merge: true },
+    ],
+  ],
 ])('%s', async (_, steps) => {
   expect(await differencesIn(prepared, steps, 'main')).toEqual([])
 })

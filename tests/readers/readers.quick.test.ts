@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import type { Method } from '../../node-core/contract/method.ts'
-import { sized, testSeed } from '../kit/soak.ts'
+import { soak, testSeed } from '../kit/soak.ts'
 import { takeShortcuts } from '../network/simulator/shortcuts.ts'
 import { protectiveSteps, protectiveWithoutStep } from './actions.ts'
-import { drawSchedule } from './draw.ts'
+import { drawSchedule, seedsForEveryKind } from './draw.ts'
 import { inputsFor, notRead, readMethods, readTools } from './reads.ts'
 import { runReadersSchedule } from './schedule.ts'
 import { kinds } from './steps.ts'
@@ -13,6 +13,8 @@ import { type PreparedReaders, prepareReaders } from './world.ts'
 
 const SOAK_SEEDS = 200
 const seedsFrom = (first: number, length: number): number[] => Array.from({ length }, (_, index) => first + index)
+
+const quickSeeds = seedsForEveryKind(seedsFrom(1, SOAK_SEEDS))
 
 describe('the model’s lists', () => {
   it('have a step, or a reason to have none, for exactly the protective methods', () => {
@@ -31,8 +33,8 @@ describe('the model’s lists', () => {
     expect(Object.keys(api)).toEqual(expect.arrayContaining(Object.values(notRead).flat()))
   })
 
-  it('give every kind of step to some seed of a soak run', () => {
-    const drawn = new Set(seedsFrom(1, SOAK_SEEDS).flatMap((seed) => drawSchedule(seed).map(({ kind }) => kind)))
+  it('give every kind of step to a seed that `npm test` runs', () => {
+    const drawn = new Set(quickSeeds.flatMap((seed) => drawSchedule(seed).flatMap((step) => (step.isForbidden ? [] : step.kind))))
     expect(kinds.filter((kind) => !drawn.has(kind))).toEqual([])
   })
 })
@@ -45,8 +47,8 @@ describe('after random steps', () => {
   })
   afterAll(() => prepared[Symbol.dispose]())
 
-  it.each(seedsFrom(testSeed, sized(2, SOAK_SEEDS)))(
-    'each party reads all that it was promised, and nothing else (VIVIM_TEST_SEED=%i)',
+  it.each(soak ? seedsFrom(testSeed, SOAK_SEEDS) : quickSeeds)(
+    'each party reads all that it was promised, and nothing else (seed %i)',
     async (seed) => void (await runReadersSchedule(prepared, seed)),
   )
 })

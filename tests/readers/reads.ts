@@ -73,7 +73,7 @@ export function inputsFor({ shape }: z.ZodObject, given: Values = {}): Record<st
 }
 
 /** Everything that an answer holds as text: a download's files, or the events that a stream has ready. */
-async function answerOf(machine: Machine, caller: Caller, name: string, input: object): Promise<string> {
+export async function answerOf(machine: Machine, caller: Caller, name: string, input: object): Promise<string> {
   const { dispatch } = nodeOf(machine)
   const ending = new AbortController()
   const { signal } = ending
@@ -118,6 +118,7 @@ export async function readAs(world: ReadersWorld, state: State, party: Party, de
       get(machine.url + path, { headers, agent: false }, (response) => resolve(buffer(response))).on('error', reject)
     })
   }
+  if (party === 'file reader') return world.files.map((text): [string, string] => ['a file', text])
   if (party === 'link reader') {
     for (const link of world.links) {
       const [, id = '', key = ''] = /\/s\/(\w+)#(.+)/.exec(link) ?? []
@@ -136,7 +137,8 @@ export async function readAs(world: ReadersWorld, state: State, party: Party, de
     return answers
   }
 
-  const conversations = known(state.conversations.filter(({ owner }) => owner === person))
+  const uploaded = person === 'ada' ? state.uploads.map(({ id }) => ({ id: `brought by ${id}` })) : []
+  const conversations = known([...state.conversations.filter(({ owner }) => owner === person), ...uploaded])
   const circles = known(state.circles)
   const values: Values = {
     ...Object.fromEntries(['conversation', 'conversations', 'target'].map((field) => [field, conversations])),

@@ -17,7 +17,11 @@ function keptFrom(backup: State, state: State, merge: boolean): State {
     const { isPrivate, isDeleted } = byId(state.conversations, one.id)
     return merge ? { ...one, isPrivate: one.isPrivate || isPrivate, isDeleted: one.isDeleted || isDeleted } : one
   })
-  return structuredClone({ ...backup, posts, conversations })
+  const uploads = backup.uploads.map((one) => {
+    const { isAllowed, isUndone } = byId(state.uploads, one.id)
+    return merge ? { ...one, isAllowed: one.isAllowed && isAllowed, isUndone: one.isUndone || isUndone } : one
+  })
+  return structuredClone({ ...backup, posts, conversations, uploads })
 }
 
 export function restore(state: State, merge: boolean): void {

@@ -2,10 +2,11 @@
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { actionsIn } from './actions.ts'
 import { drawSchedule } from './draw.ts'
-import { levelsFor } from './model.ts'
+import { levelsFor } from './levels.ts'
 import { type Depth, readAs } from './reads.ts'
 import { firstState, MUST, NAMES, NEVER, PARTIES, type Party, type State, WORD_KINDS } from './state.ts'
-import { apply, type Step } from './steps.ts'
+import type { Step } from './step-inputs.ts'
+import { apply } from './steps.ts'
 import { type PreparedReaders, type ReadersWorld, startReaders } from './world.ts'
 
 const PLANTED = new RegExp(String.raw`zq(?:${WORD_KINDS.join('|')})\d{3}|${NAMES.join('|')}`, 'g')

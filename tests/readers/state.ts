@@ -3,7 +3,7 @@
 export const PEOPLE = ['ada', 'bo', 'cy'] as const
 export type Person = (typeof PEOPLE)[number]
 /** `ada` is her desktop, which is her home node. The token, the assistant, the links and the public pages are on that computer. */
-export const PARTIES = [...PEOPLE, 'laptop', 'token', 'assistant', 'link reader', 'visitor'] as const
+export const PARTIES = [...PEOPLE, 'laptop', 'token', 'assistant', 'link reader', 'visitor', 'file reader'] as const
 export type Party = (typeof PARTIES)[number]
 
 /** Whether a party must not, may or must be able to read a word. The lower of two levels is "and", and the higher is "or". */
@@ -13,6 +13,7 @@ export type Level = number
 export interface Conversation {
   id: string
   owner: Person
+  /** Without a title of its own, a conversation is named after its first prompt, and this is that prompt's word. */
   title: string
   /** The words of each prompt and its answer. */
   turns: string[][]
@@ -60,7 +61,9 @@ export interface Post {
   words: string[]
   extras: string[]
   source?: string | undefined
-  /** The version of the source that it shows. */
+  /** The conversations that were added as further parts. */
+  parts: string[]
+  /** The sum of the versions of the conversations that it shows. */
   version: number
   hidden: string[]
   /** The words that the author's list has hidden in it. */
@@ -94,6 +97,8 @@ export interface Reply {
   author: Person
   post: string
   word: string
+  /** Earlier wordings, and whose block refuses the edit. */
+  earlier: { word: string; readers: Person[] }[]
   wasPublic: boolean
   isDeleted?: boolean
   /** Its writer has since lost the post, or was part of a block. */
@@ -136,6 +141,16 @@ export interface Message {
   isOnItsWay: boolean
 }
 
+/** The conversation that one of Ada's upload tokens has brought. */
+export interface Upload {
+  id: string
+  words: string[]
+  /** The imported conversation, if the token has sent that one again. */
+  original?: string | undefined
+  isAllowed?: boolean
+  isUndone?: boolean
+}
+
 export type Pair = `${Person} ${Person}`
 
 export interface State {
@@ -145,6 +160,9 @@ export interface State {
   posts: Post[]
   replies: Reply[]
   messages: Message[]
+  uploads: Upload[]
+  /** The words of the files that have left. `extras` may be in one. */
+  files: { words: string[]; extras: string[] }
   circles: Group[]
   chats: Group[]
   /** "ada bo": Ada blocks Bo. */
@@ -200,6 +218,20 @@ function importedConversation(owner: Person, index: number): Conversation {
   return { id: `import${index}`, owner, title: word('title'), turns, extras: [], notes: [], version: 0 }
 }
 
+function untitledConversation(): Conversation {
+  const word = (kind: WordKind): string => wordOf(kind, 909)
+  const turns = [
+    [word('ask'), word('answer')],
+    [word('askmore'), word('answermore')],
+  ]
+  return { id: 'import9', owner: 'ada', title: word('ask'), turns, extras: [], notes: [], version: 0 }
+}
+export const isUntitled = ({ id }: Conversation): boolean => id === 'import9'
+/** A post's conversations. */
+export const sourcesOf = ({ source, parts }: Post): string[] => [...(source ? [source] : []), ...parts]
+export const versionOf = (state: State, post: Post): number =>
+  sourcesOf(post).reduce((sum, id) => sum + byId(state.conversations, id).version, 0)
+
 /** Three friends. Ada and Bo each own a circle and a group chat of all three, and have imported conversations. */
 export function firstState(): State {
   const group = (id: string, owner: Person, members: readonly Person[] = PEOPLE): Group => ({
@@ -210,10 +242,12 @@ export function firstState(): State {
   const direct = (one: Person, other: Person): Group => ({ ...group(`${one}+${other}`, one, [one, other]), isDirect: true })
   return {
     now: 0,
-    conversations: (['ada', 'ada', 'bo'] as const).map(importedConversation),
+    conversations: [untitledConversation(), ...(['ada', 'ada', 'bo'] as const).map(importedConversation)],
     posts: [],
     replies: [],
     messages: [],
+    uploads: [],
+    files: { words: [], extras: [] },
     circles: [group('Friends', 'ada'), group('Team', 'bo')],
     chats: [group('Own', 'ada'), group('Other', 'bo'), direct('ada', 'bo'), direct('ada', 'cy')],
     blocks: [],

@@ -1,13 +1,15 @@
 /** The steps of a schedule, and what each one changes in the model. */
+
+import { groupEffects, receives } from './group-steps.ts'
+import { exportable } from './levels.ts'
 import { asShown, awaitsConsent, copiesIn, isPrivate, maySend, readsPost, throughCircle, wasDeleted } from './model.ts'
 import { restore } from './restore.ts'
 import {
-  type Audience,
   areApart,
   blocks,
   byId,
-  type Group,
-  MAY,
+  type Conversation,
+  isUntitled,
   MUST,
   NEVER,
   othersThan,
@@ -15,94 +17,22 @@ import {
   type Person,
   type Post,
   type State,
+  sourcesOf,
+  versionOf,
   without,
   wordOf,
 } from './state.ts'
+import { type Choices, type Effects, idOf, type Kind, type Step } from './step-inputs.ts'
 
-type OfConversation = { conversation: string }
-type OfPost = { post: string }
-type OfMember = { group: string; who: Person }
-type Nothing = Record<never, never>
-/** The share dialog's choices. The word is hidden first, and then the turn is left out. */
-type Choices = { conversation?: string | undefined; hide?: string | undefined; leaveOut?: number | undefined }
-
-export interface Inputs {
-  editPassage: OfConversation
-  undoEdit: OfConversation
-  note: OfConversation
-  setPrivate: OfConversation & { to: boolean }
-  delete: OfConversation
-  /** `grown` is the provider's next export, with one more turn. `export` is VIVIM's own, from just before the deletion. */
-  importAgain: OfConversation & { from: 'same' | 'grown' | 'export'; bringBack?: boolean }
-  fork: OfConversation & { by: 'branch' | 'continuation' }
-  save: OfPost
-  alwaysHide: { words: string[] }
-
-  share: Choices & {
-    audience: Audience
-    /** The audience is chosen as "All my friends". */
-    friends?: boolean | undefined
-    timing?: 'scheduled' | 'expiring' | undefined
-    draft?: boolean | undefined
-    ask?: Person | undefined
-    quote?: string | undefined
-  }
-  confirm: OfPost
-  /** With `meanwhile`, Ada's other computer saves the share with its old choices before the two have synced. */
-  restrict: OfPost & Choices & { meanwhile?: boolean }
-  showAll: OfPost
-  setAudience: OfPost & { audience: Audience }
-  setTiming: OfPost & { timing: 'expiring' | undefined }
-  update: OfPost
-  follow: OfPost & { to: boolean }
-  answer: OfPost & { answer: 'granted' | 'objected' }
-  revoke: OfPost
-  removeCopy: OfPost
-  reply: OfPost
-  deleteReply: { reply: string }
-
-  block: { who: Person }
-  unblock: { who: Person }
-  befriend: { who: Person }
-  endFollow: { who: Person; how: 'unfollow' | 'remove-follower' }
-  removeMember: OfMember
-  addMember: OfMember
-  removePost: OfPost & { group: string }
-  removeReply: { group: string; reply: string }
-  leave: { group: string }
-  setRole: OfMember & { role: 'viewer' | 'member' }
-  setHistory: { group: string; to: boolean }
-  rotateKey: { group: string }
-  deleteCircle: { group: string }
-  createCircle: Nothing
-
-  send: Choices & { group: string }
-  editMessage: { message: string }
-  deleteMessage: { message: string; everyone: boolean }
-  deleteChat: { group: string }
-
-  goAway: { how: 'off' | 'disconnected' }
-  comeBack: Nothing
-  /** Hours pass: scheduled posts start, and expiring ones end. */
-  wait: Nothing
-  backUp: Nothing
-  restore: { merge: boolean }
-  keepLinks: Nothing
-}
-export type Kind = keyof Inputs
-export type Step<K extends Kind = Kind> = {
-  [One in K]: Inputs[One] & {
-    kind: One
-    actor: Person
-    onLaptop?: boolean
-    /** The rules forbid it. The node may refuse it or not, but nobody else may get its text. */
-    isForbidden?: boolean
-  }
-}[K]
-
-/** What a step makes is named after the step. */
-export const idOf = (what: string, step: number): string => `${what}${step}`
-export const groupOf = (state: State, id: string): Group => byId([...state.circles, ...state.chats], id)
+export const uploadedConversation = (step: number): Conversation => ({
+  id: idOf('upload', step),
+  owner: 'ada',
+  title: wordOf('title', step),
+  turns: [[wordOf('ask', step), wordOf('answer', step)]],
+  extras: [],
+  notes: [],
+  version: 0,
+})
 
 function chosen(state: State, actor: Person, { conversation: id, hide, leaveOut }: Choices) {
   const conversation = byId(state.conversations, id)
@@ -120,49 +50,40 @@ function open(state: State, post: Post): void {
     if (blocks(state, other, post.author)) post.refusedBy.push(other)
   }
   if (post.timing === 'scheduled' || awaitsConsent(post)) return
-  post.isHeld = isPrivate(state, post.source)
-  post.isInDoubt ||= post.isHeld || wasDeleted(state, post.source)
+  post.isHeld = isPrivate(state, sourcesOf(post))
+  post.isInDoubt ||= post.isHeld || wasDeleted(state, sourcesOf(post))
 }
 
-/** Takes the text from the conversation again. */
+/** The words of a post's conversations. A further part's title is only its suggested heading. */
+function textOf(state: State, post: Post): { words: string[]; headings: string[] } {
+  const parts = post.parts.map((id) => asShown(byId(state.conversations, id)))
+  return {
+    words: [...asShown(byId(state.conversations, post.source), post.leftOut), ...parts.flatMap((part) => part.slice(1))],
+    headings: parts.flatMap((part) => part.slice(0, 1)),
+  }
+}
+
+/** Takes the text from the conversations again. */
 function recompose(state: State, post: Post): void {
   const conversation = byId(state.conversations, post.source)
   const unwanted = [...post.hidden, ...state.alwaysHidden[post.author]]
   // redaction.md: a word that has left the list can stay hidden in a share.
-  const shown = without(asShown(conversation, post.leftOut), ...unwanted)
+  const { words, headings } = textOf(state, post)
+  const shown = without(words, ...unwanted)
   post.words = without(shown, ...post.listed)
-  post.extras = [...without(conversation.extras, ...unwanted), ...without(shown, ...post.words)]
+  post.extras = [...without([...conversation.extras, ...headings], ...unwanted), ...without(shown, ...post.words)]
   post.listed.push(...state.alwaysHidden[post.author])
-  post.version = conversation.version
+  post.version = versionOf(state, post)
 }
 
-/** What has not arrived yet may be cancelled or refused. */
-function interrupt(state: State, ...people: Person[]): void {
-  for (const message of state.messages.filter(({ isOnItsWay }) => isOnItsWay))
-    for (const levels of [message.readers, message.holders])
-      for (const reader of othersThan(message.author))
-        if (levels[reader] && (people.includes(reader) || people.includes(message.author))) levels[reader] = MAY
-}
-
-/** Nothing says whether a viewer's posts return with the right to post. */
-function losePosting(state: State, group: string, who: Person): void {
-  for (const post of state.posts) post.isInDoubt ||= post.author === who && post.audience.circle === group
-}
-function depart(state: State, group: string, who: Person): void {
-  delete groupOf(state, group).members[who]
-  for (const post of state.posts)
-    if (post.author === who && post.audience.circle === group && post.state === 'sent') post.leftCircle = group
-  losePosting(state, group, who)
-  interrupt(state, who)
-}
-
-const receives = (state: State, group: string, author: Person, reader: Person): boolean =>
-  Boolean(groupOf(state, group).members[reader]) && !areApart(state, author, reader)
-
-const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
+const effects: Effects = {
+  ...groupEffects,
   editPassage(state, { conversation: id }) {
     const conversation = byId(state.conversations, id)
-    conversation.edit = { from: conversation.turns[0]?.[1] as string, to: wordOf('edit', state.now) }
+    conversation.edit = {
+      from: conversation.turns[0]?.[isUntitled(conversation) ? 0 : 1] as string,
+      to: wordOf('edit', state.now),
+    }
     conversation.version++
   },
   undoEdit(state, { conversation: id }) {
@@ -173,7 +94,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
   note: (state, { conversation }) => byId(state.conversations, conversation).notes.push(wordOf('note', state.now)),
   setPrivate(state, { conversation, to }) {
     byId(state.conversations, conversation).isPrivate = to
-    for (const post of state.posts) post.isHeld &&= isPrivate(state, post.source)
+    for (const post of state.posts) post.isHeld &&= isPrivate(state, sourcesOf(post))
   },
   delete(state, { conversation: id }) {
     const conversation = byId(state.conversations, id)
@@ -212,7 +133,8 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
   save(state, { post: id, actor }) {
     const post = byId(state.posts, id)
     const quoted = byId(state.posts, post.quotes)
-    const { title } = byId(state.conversations, post.source)
+    const { title: own } = byId(state.conversations, post.source)
+    const title = post.words.includes(own) ? own : (post.words[0] ?? post.comment)
     const circle = throughCircle(state, post, actor) ? post.audience.circle : undefined
     state.conversations.push({
       id: idOf('copy', state.now),
@@ -238,6 +160,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
       id: idOf('post', now),
       author: actor,
       comment: wordOf('post', now),
+      parts: [],
       audience,
       timing,
       made: now,
@@ -253,6 +176,32 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     state.posts.push(post)
     if (!draft) open(state, post)
   },
+  shareAgain(state, { post: id, audience }) {
+    const { now } = state
+    const model = structuredClone(byId(state.posts, id))
+    const listed = state.alwaysHidden[model.author]
+    const post: Post = {
+      ...model,
+      id: idOf('post', now),
+      comment: wordOf('post', now),
+      words: without(model.words, ...listed),
+      extras: without(model.extras, ...listed),
+      listed: [...model.listed, ...listed],
+      audience,
+      made: now,
+      isFollowing: false,
+      barred: [],
+      refusedBy: [],
+      removedBy: [],
+    }
+    state.posts.push(post)
+    open(state, post)
+  },
+  addPart(state, { post: id, conversation }) {
+    const post = byId(state.posts, id)
+    post.parts.push(conversation)
+    recompose(state, post)
+  },
   confirm(state, { post: id }) {
     open(state, Object.assign(byId(state.posts, id), { state: 'sent' }))
   },
@@ -260,8 +209,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     const post = byId(state.posts, id)
     if (hide) post.hidden.push(hide)
     if (leaveOut !== undefined) post.leftOut.push(leaveOut)
-    const left =
-      leaveOut === undefined ? [...post.words, ...post.extras] : asShown(byId(state.conversations, post.source), post.leftOut)
+    const left = leaveOut === undefined ? [...post.words, ...post.extras] : Object.values(textOf(state, post)).flat()
     const stays = (word: string): boolean => word !== hide && left.includes(word)
     // The list of words to hide in every new share may apply to an edit too.
     const listed = post.words.filter((word) => state.alwaysHidden[post.author].includes(word))
@@ -292,7 +240,7 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
     post.answer = answer
     if (hasWaited && answer === 'granted') open(state, post)
     // A share that returns when an objection ends may count as leaving again.
-    else post.isInDoubt ||= isPrivate(state, post.source)
+    else post.isInDoubt ||= isPrivate(state, sourcesOf(post))
   },
   revoke(state, { post }) {
     byId(state.posts, post).state = 'revoked'
@@ -300,55 +248,35 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
   removeCopy: (state, { post, actor }) => byId(state.posts, post).removedBy.push(actor),
   reply({ now, replies, posts }, { post, actor }) {
     const wasPublic = byId(posts, post).audience.public === true
-    replies.push({ id: idOf('reply', now), author: actor, post, word: wordOf('reply', now), wasPublic })
+    replies.push({ id: idOf('reply', now), author: actor, post, word: wordOf('reply', now), earlier: [], wasPublic })
   },
+  editReply(state, { reply: id }) {
+    const reply = byId(state.replies, id)
+    const { author } = byId(state.posts, reply.post)
+    reply.earlier.push({ word: reply.word, readers: PEOPLE.filter((one) => blocks(state, one, author)) })
+    reply.word = wordOf('reply', state.now)
+  },
+  pinReply() {},
+  reshare() {},
   deleteReply(state, { reply }) {
     byId(state.replies, reply).isDeleted = true
   },
 
-  block(state, { actor, who }) {
-    state.blocks.push(`${actor} ${who}`)
-    delete state.follows[`${actor} ${who}`]
-    delete state.follows[`${who} ${actor}`]
-    interrupt(state, actor, who)
+  saveFile(state, { actor, ...choices }) {
+    const { words, extras } = chosen(state, actor, choices)
+    state.files.words.push(...words)
+    state.files.extras.push(...extras)
   },
-  unblock(state, { actor, who }) {
-    state.blocks = without(state.blocks, `${actor} ${who}`)
+  exportCircle: (state, { actor }) => state.files.extras.push(...exportable(state, actor)),
+  upload({ now, conversations, uploads }, { conversation: original }) {
+    const { title, turns } = byId(conversations, original) ?? uploadedConversation(now)
+    uploads.push({ id: idOf('upload', now), words: [title, ...turns.flat()], original })
   },
-  befriend(state, { actor, who }) {
-    state.follows[`${actor} ${who}`] ??= state.now
-    state.follows[`${who} ${actor}`] ??= state.now
+  allowUpload(state, { upload, to }) {
+    byId(state.uploads, upload).isAllowed = to
   },
-  endFollow(state, { actor, who, how }) {
-    delete state.follows[how === 'unfollow' ? `${actor} ${who}` : `${who} ${actor}`]
-  },
-  removeMember: (state, { group, who }) => depart(state, group, who),
-  addMember(state, { group: id, who }) {
-    const group = groupOf(state, id)
-    group.members[who] = { since: state.now, earlier: group.hasHistory ? MUST : NEVER }
-  },
-  removePost(state, { group, post }) {
-    Object.assign(byId(state.posts, post), { leftCircle: group, isInDoubt: true })
-  },
-  removeReply(state, { reply }) {
-    byId(state.replies, reply).isDeleted = true
-  },
-  leave: (state, { group, actor }) => depart(state, group, actor),
-  setRole(state, { group, who, role }) {
-    Object.assign(groupOf(state, group).members[who] ?? {}, { isViewer: role === 'viewer' })
-    losePosting(state, group, who)
-  },
-  setHistory(state, { group: id, to }) {
-    const group = Object.assign(groupOf(state, id), { hasHistory: to })
-    // The setting speaks of new members, so a change promises nothing to those who have joined.
-    for (const member of Object.values(group.members)) if (to || member.earlier) member.earlier = MAY
-  },
-  rotateKey() {},
-  deleteCircle(state, { group }) {
-    state.circles = without(state.circles, groupOf(state, group))
-  },
-  createCircle({ now, circles }, { actor }) {
-    circles.push({ id: idOf('Circle', now), owner: actor, members: { [actor]: { since: now, earlier: NEVER } } })
+  undoUpload(state, { upload }) {
+    byId(state.uploads, upload).isUndone = true
   },
 
   send(state, { actor, group, ...choices }) {
@@ -371,26 +299,6 @@ const effects: { [K in Kind]: (state: State, step: Step<K>) => void } = {
       isOnItsWay: Boolean(state.absent),
     })
   },
-  editMessage(state, { message: id, actor }) {
-    const message = byId(state.messages, id)
-    const { members } = groupOf(state, message.chat)
-    const untold = PEOPLE.filter((one) => !receives(state, message.chat, actor, one) || (members[one]?.since ?? 0) > message.made)
-    message.earlier.push({ word: message.word, readers: untold.filter((one) => message.readers[one]) })
-    message.word = wordOf('message', state.now)
-    for (const one of untold)
-      message.readers[one] = receives(state, message.chat, actor, one) && message.holders[one] ? MAY : NEVER
-    for (const one of without(PEOPLE, ...untold)) message.readers[one] = message.holders[one] ?? NEVER
-    message.isOnItsWay ||= Boolean(state.absent)
-  },
-  deleteMessage(state, { message: id, actor, everyone }) {
-    const message = byId(state.messages, id)
-    message.deletedBy.push(actor)
-    message.isWithdrawn ||= everyone
-  },
-  deleteChat(state, { group, actor }) {
-    for (const message of state.messages) if (message.chat === group) message.deletedBy.push(actor)
-  },
-
   goAway(state, { actor, how }) {
     state.absent = { who: actor, how }
   },
@@ -421,7 +329,7 @@ export function apply<K extends Kind>(state: State, step: Step<K>): void {
   else effects[step.kind](state, structuredClone(step))
   for (const { savedFrom, savedPost } of state.conversations.filter((one) => one.savedFrom)) {
     const post = byId(state.posts, savedPost)
-    const isChanged = 'post' in step && step.post === savedPost && !['save', 'reply'].includes(step.kind)
+    const isChanged = 'post' in step && step.post === savedPost && !['save', 'reply', 'reshare', 'shareAgain'].includes(step.kind)
     const isUnsteady = post.timing || post.isFollowing || post.quotes || post.stakeholder || post.barred.length > 0
     if (savedFrom && (isChanged || isUnsteady || state.blocks.length > 0 || state.restored)) savedFrom.isInDoubt = true
   }

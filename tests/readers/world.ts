@@ -10,7 +10,7 @@ import type { Image, Machine, Surroundings } from '../network/simulator/machine.
 import { copyContent, nodeOf } from '../network/simulator/own-computers.ts'
 import { newFolder } from '../network/simulator/world.ts'
 import { runShortThreadsInline } from './short-threads.ts'
-import { byId, type Conversation, firstState, isSecret, NAMES, type Person, type State } from './state.ts'
+import { byId, type Conversation, firstState, isSecret, isUntitled, NAMES, type Person, type State } from './state.ts'
 
 export const WEB_ADDRESS = 'https://ada.example'
 /** Every text has this word, so that one search finds them all. */
@@ -37,7 +37,8 @@ function textsOf(words: string[], isFirst: boolean): [string, string] {
 }
 
 /** The conversation in an export of ChatGPT. A branch repeats its original's messages with their ids. */
-export function exportOf(state: State, { id, title, turns, original }: Conversation, ids: ReadonlyMap<string, string>): Buffer {
+export function exportOf(state: State, chat: Conversation, ids: ReadonlyMap<string, string>): Buffer {
+  const { id, title, turns, original } = chat
   const isBranch = id.startsWith('branch')
   const messages = turns.flatMap((words, turn) =>
     textsOf(words, turn === 0).map((text, side) => {
@@ -55,7 +56,12 @@ export function exportOf(state: State, { id, title, turns, original }: Conversat
       )
     }),
   )
-  const fields = { id, conversation_id: id, title: `About ${title}`, update_time: 1_700_000_000 + turns.length * 2 }
+  const fields = {
+    id,
+    conversation_id: id,
+    title: isUntitled(chat) ? textsOf(turns[0] ?? [], true)[0] : `About ${title}`,
+    update_time: 1_700_000_000 + turns.length * 2,
+  }
   return Buffer.from(JSON.stringify([chatgptConversation(messages, fields)]))
 }
 
@@ -150,6 +156,8 @@ export async function startReaders({ images, phrase, ids }: PreparedReaders) {
     ids: new Map(ids),
     /** Every link that Ada has ever had. */
     links: new Set<string>(),
+    /** The text of each share file and export that someone has saved. */
+    files: [] as string[],
     giveAddress,
     settle,
     /** Runs the laptop until it has what the desktop has. It is off otherwise, which saves most of its work. */
