@@ -1,4 +1,4 @@
-/** The one way in which the window changes something. CONTRIBUTING.md describes its rules. */
+/** The one way in which the window changes something. docs/reference/extending.md describes its rules. */
 import { use, useEffect, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import type { z } from 'zod'

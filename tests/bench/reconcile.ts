@@ -24,7 +24,7 @@ const MEMBERS = scaled(50, 6)
 const AUTHORS = 5
 const POST_LENGTH = 1000
 /** Answers are compressed, so the posts are prose that does not repeat. */
-const prose = readFileSync(new URL('../../CONTRIBUTING.md', import.meta.url), 'utf8').replace(/[^a-z,]+/gi, ' ')
+const prose = readFileSync(new URL('../../ARCHITECTURE.md', import.meta.url), 'utf8').replace(/[^a-z,]+/gi, ' ')
 
 reuseKeyAgreements()
 const nodeOf = ({ node }: Machine) => node ?? assert.fail('The node is off.')

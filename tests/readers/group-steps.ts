@@ -1,4 +1,4 @@
-/** What the steps about people, circles and chats change in the model. */
+/** The effects on the model of the steps about people, circles and chats. */
 import {
   areApart,
   byId,
@@ -17,7 +17,7 @@ import { type Effects, idOf } from './step-inputs.ts'
 
 export const groupOf = (state: State, id: string): Group => byId([...state.circles, ...state.chats], id)
 
-/** What has not arrived yet may be cancelled or refused. */
+/** A message that has not arrived yet may be cancelled or refused. */
 function interrupt(state: State, ...people: Person[]): void {
   for (const message of state.messages.filter(({ isOnItsWay }) => isOnItsWay))
     for (const levels of [message.readers, message.holders])

@@ -85,7 +85,7 @@ function inMessage(state: State, message: Message, reader: Person, isOpen: Level
   ]
 }
 
-/** What is on a person's computer. For a program, `opens` closes the person's own copies of some conversations. */
+/** The words on a person's computer. For a program, `opens` closes the person's own copies of some conversations. */
 function onComputer(state: State, reader: Person, as: 'owner' | 'token' | 'assistant'): Found[] {
   const opens = (owner: Person, source: string | undefined | string[]): Level =>
     as === 'owner' || owner !== reader ? MUST : openToPrograms(state, source)

@@ -99,5 +99,5 @@ export type Step<K extends Kind = Kind> = {
 
 export type Effects = { [K in Kind]: (state: State, step: Step<K>) => void }
 
-/** What a step makes is named after the step. */
+/** A post, reply or other item is named after the step that makes it. */
 export const idOf = (what: string, step: number): string => `${what}${step}`

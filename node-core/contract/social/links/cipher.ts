@@ -24,7 +24,7 @@ type Parameters = z.output<typeof cipherParameters>
 export type Compression = Parameters[7]
 const PARAMETER_COUNT = 8
 
-/** What is authenticated beside the cipher's parameters: a document's settings, or a comment's place in its discussion. */
+/** The data that is authenticated beside the cipher's parameters: a document's settings, or a comment's place in its discussion. */
 type Authenticated =
   { settings: [formatter: string, discussion: 0 | 1, burn: 0] } | { ids: [] | [document: string, parent: string] }
 

@@ -4,7 +4,7 @@ import type { WholeConversation } from '../../../library/sessions/index.ts'
 import type { StoreServices } from '../store/services.ts'
 import type { AccountCall, LibraryReads } from './select.ts'
 
-/** What turns the library into a share's content. Nothing here can send. */
+/** The services that turn the library into a share's content. None of them can send. */
 export interface ContentServices extends Pick<StoreServices, 'closedSources' | 'context' | 'openPackage' | 'people' | 'posts'> {
   library: LibraryReads
   readNames: ReadNames

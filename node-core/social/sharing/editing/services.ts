@@ -13,7 +13,7 @@ import type { SendingServices } from '../sending/services.ts'
  */
 export type ApplyRestrictions = (account: Did, id?: string) => Promise<void>
 
-/** What carries out the user's changes to shares. */
+/** The services that carry out the user's changes to shares. */
 export interface EditingServices extends ContentServices, SendingServices {
   applyRestrictions: ApplyRestrictions
   unchanged: Unchanged

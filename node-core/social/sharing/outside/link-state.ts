@@ -13,7 +13,7 @@ import { conversationsIn } from '../store/collections.ts'
 import { awaitsCheck } from '../store/restore-hold.ts'
 import type { OutsideServices } from './services.ts'
 
-/** What decides over an own share's link. */
+/** The facts that decide whether an own share's link opens. */
 export interface LinkedShare {
   /** Whether someone with the link may read it now, apart from a view limit. */
   readonly isOpen: boolean

@@ -9,13 +9,13 @@ const withoutCopying = (permissions: Permissions): Permissions =>
   mapActions((action) => permissions[action] && !copyingActions.includes(action))
 
 /**
- * What readers may do. They must not learn who is excepted, so they could not keep a copy from that person, and may make none.
+ * The readers' permissions. They must not learn who is excepted, so they could not keep a copy from that person, and may make none.
  * Anyone can read a public post anyway.
  */
 export const readersPermissions = ({ public: isPublic, except, permissions }: Policy): Permissions =>
   except.length > 0 && !isPublic ? withoutCopying(permissions) : permissions
 
-/** What someone else's post allows its whole circle. */
+/** The permissions that someone else's post gives its whole circle. */
 export interface OriginalTerms {
   circle: string
   /** Members who joined in a later epoch do not have it. */

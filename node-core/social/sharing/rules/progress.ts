@@ -1,4 +1,4 @@
-/** What the home node has sent of a share, and how two computers' records of that merge. */
+/** The home node's record of sending a share, and the merge of two computers' records. */
 import { z } from 'zod'
 import { count, did, time } from '../../../contract/api/fields.ts'
 import { circleId } from '../../../contract/social/policy.ts'

@@ -4,7 +4,7 @@ import type { Announcer } from '../store/post-events.ts'
 import type { Readers } from '../store/public-fetchers.ts'
 import type { StoreServices } from '../store/services.ts'
 
-/** What sends stored shares. Nothing here can read the library. */
+/** The services that send stored shares. None of them can read the library. */
 export interface SendingServices extends StoreServices {
   announce: Announcer
   readers: Readers

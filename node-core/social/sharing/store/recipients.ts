@@ -91,7 +91,7 @@ export async function scopesOf(
   for (const roster of rosters) {
     const { id, removing, history, awaitedSince } = roster
     const epoch = share.epochs[id] ?? 0
-    // What was sent before a removal need not be sent again.
+    // A post that was sent before a removal need not be sent again.
     const wasSent = progress.scopes?.[id] !== undefined && progress.edition === editionOf(share)
     if (removing.size > 0 && !wasSent) continue
     // Someone who is not a member yet could get the post from the others before this node hears that they joined.
