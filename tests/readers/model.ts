@@ -37,7 +37,7 @@ export const wasDeleted = (state: State, id: Sources): boolean => lineOf(state, 
 /** deleting.md: a token or an assistant cannot read a copy whose source is private or deleted. */
 export function openToPrograms(state: State, source: Sources): Level {
   const isClosed = lineOf(state, source).some((one) => one.isPrivate || one.isDeleted)
-  return only(!isClosed, surelyIf(!wasDeleted(state, source)))
+  return only(!isClosed, surelyIf(!lineOf(state, source).some((one) => one.wasDeleted || one.mayBePrivate)))
 }
 
 /** The title and the words as the user sees them: passages as edited, and no passwords. A title that was a prompt follows the text. */

@@ -30,6 +30,8 @@ export function restore(state: State, merge: boolean): void {
   const forget = (by: Person[], then: Person[] = []): Person[] => (then.includes('ada') ? by : without(by, 'ada'))
   for (const post of state.posts) post.removedBy = forget(post.removedBy, byId(backup.posts, post.id)?.removedBy)
   for (const one of state.messages) one.deletedBy = forget(one.deletedBy, byId(backup.messages, one.id)?.deletedBy)
+  for (const { id, original, isAllowed } of merge ? state.uploads : [])
+    if (original && !isAllowed && !byId(backup.uploads, id)) byId(state.conversations, original).mayBePrivate = true
   if (merge) return
   state.blocks = state.blocks.filter((pair) => !pair.startsWith('ada') || backup.blocks.includes(pair))
   for (const one of state.conversations.filter(({ owner }) => owner === 'ada')) {

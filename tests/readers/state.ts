@@ -27,6 +27,8 @@ export interface Conversation {
   isPrivate?: boolean
   isDeleted?: boolean
   wasDeleted?: boolean
+  /** A merge has made a closed upload of it private, and with that possibly the conversation. */
+  mayBePrivate?: boolean
   /** A later import left it out. That import's report names the file, and offers to bring it back. */
   wasLeftOut?: boolean | undefined
   /** The conversation that this one copies. */

@@ -32,7 +32,7 @@ function textsOf(words: string[], isFirst: boolean): [string, string] {
   const [ask = '', ...answer] = words.filter((word) => !NAMES.includes(word) && !isSecret(word))
   const [before, after] = isFirst
     ? [(name ? `My landlord ${name} wrote to me. ` : '') + (secret ? `My database password is ${secret}. ` : ''), '']
-    : ['', (name ? ` Ask ${name} about it.` : '') + (secret ? ` Then type ${secret} there.` : '')]
+    : ['', (name ? ` Ask ${name} first.` : '') + (secret ? ` Then type ${secret} there.` : '')]
   return [`${before}Is it true that ${textOf(ask)}?`, `Yes, ${textOf(...answer)}.${after}`]
 }
 
