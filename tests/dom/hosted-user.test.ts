@@ -33,6 +33,18 @@ it.each(['network', 'status'])('does not call the server “this computer” on 
   expect(screen.getByRole('main').textContent).not.toMatch(/this computer/i)
 })
 
+it.each([
+  ['/', 'It is stored on this server, whose operator can read it.'],
+  ['/import', 'They are stored on this server, whose operator can read them.'],
+  ['/settings/storage', 'delete your account under Settings'],
+  ['/settings/devices', 'This server'],
+])('says on %s that the library is on a server', async (path, words) => {
+  await openApp(bo, path)
+  await loaded()
+  await expect.poll(() => document.body.textContent).toContain(words)
+  expect(screen.getByRole('main').textContent).not.toMatch(/this machine|vivim stop|Allow devices on my network/i)
+})
+
 it('has a hosted user’s wording for each message of the overview that says “this computer”', () => {
   const ids = Object.keys(english).filter((id) => id.startsWith('overview.') && /this (computer|one)/i.test(english[id]))
   expect(ids.filter((id) => !(id.replace('overview.', 'overview.hosted.') in english))).toEqual([])

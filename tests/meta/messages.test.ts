@@ -113,7 +113,9 @@ describe('the UI translation files', () => {
     const { exact, patterns } = usedInCode()
     // `useText` picks a message with this prefix in place of the one without.
     const ids = Object.keys(english).map((id) => id.replace(/^server\.instead\./, ''))
-    const unused = ids.filter((id) => !exact.has(id) && !patterns.some((pattern) => pattern.test(id)))
+    const isUsed = (id) => exact.has(id) || patterns.some((pattern) => pattern.test(id))
+    // So does `usePlaceText` with this second part.
+    const unused = ids.filter((id) => !isUsed(id) && !isUsed(id.replace(/^(\w+)\.hosted\./, '$1.')))
     expect(unused).toEqual([])
   })
 

@@ -1,15 +1,18 @@
 import { useIntl } from 'react-intl'
-import { type Text, useText } from '../../../app/language/language.tsx'
-import type { MessageId } from '../../../messages/shape.ts'
-import { useIsHostedUser } from '../../../queries/hosting.ts'
+import type { MessageId } from '../../messages/shape.ts'
+import { useIsHostedUser } from '../../queries/hosting.ts'
+import { type Text, useText } from './language.tsx'
 
-/** For a hosted user, a message in `overview.hosted` replaces the one that calls the node “this computer”. */
-export function useOverviewText(): Text {
+/**
+ * `useText` for a screen that says where the library is. On someone's server, `imports.hosted.lead` replaces `imports.lead`, which
+ * calls the node “this computer”. `useText` itself has the wording for a phone that is paired with a home server.
+ */
+export function usePlaceText(): Text {
   const text = useText()
   const { messages } = useIntl()
   const isHosted = useIsHostedUser()
   return (id, values) => {
-    const hosted = `overview.hosted.${id.slice('overview.'.length)}` as MessageId
-    return text(isHosted && id.startsWith('overview.') && hosted in messages ? hosted : id, values)
+    const hosted = id.replace('.', '.hosted.') as MessageId
+    return text(isHosted && hosted in messages ? hosted : id, values)
   }
 }

@@ -1,5 +1,5 @@
 import { Link } from 'wouter'
-import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import { useOfflineState } from '../../app/offline-context.tsx'
 import { useSession } from '../../app/session/session-context.tsx'
 import { PageSection } from '../../components/parts.tsx'
@@ -10,7 +10,7 @@ import css from './privacy.module.css'
 
 /** Explains who can see which data, including what is not protected. */
 export function PrivacyHelp() {
-  const text = useText()
+  const text = usePlaceText()
   const inBrowser = useSession() !== undefined
   const { state } = useOfflineState()
   const { data: status } = useStatus()

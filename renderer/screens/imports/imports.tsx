@@ -1,6 +1,6 @@
 /** The import screen. */
 
-import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
@@ -21,7 +21,7 @@ import { RefusedLinks } from './refused-links.tsx'
 import { WatchedFolders } from './watched-folders.tsx'
 
 export default function Imports() {
-  const text = useText()
+  const text = usePlaceText()
   const { runs } = useImports()
   // On a phone, chats come one at a time, from another app's Copy or Share.
   const isTouch = useIsTouch()

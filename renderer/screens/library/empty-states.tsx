@@ -1,5 +1,6 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import buttons from '../../components/button.module.css'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
@@ -48,7 +49,7 @@ export function EmptyList(props: {
 
 /** The empty library. `alone` adds the notes link that the list header normally provides. */
 export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
-  const text = useText()
+  const text = usePlaceText()
   const isArriving = useStatus().data?.account.incomplete
   return (
     <Empty

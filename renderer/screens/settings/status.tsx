@@ -1,6 +1,7 @@
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import { useReachable } from '../../app/live-context.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
@@ -15,7 +16,6 @@ import { useOtherNodes } from '../../queries/nodes.ts'
 import { useOverview } from '../../queries/overview.ts'
 import { useProblems } from '../../queries/problems.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
-import { useOverviewText } from '../network/overview/text.ts'
 import { DamageRepair } from './data/damage.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
 import { UpdatesPart } from './desktop/updates.tsx'
@@ -74,7 +74,7 @@ function StatusFacts({ status }: { status: Status }) {
   const keychain = useKeychainName(status.keychain)
   const { data: nodes } = useOtherNodes()
   const { data: node } = useOverview()
-  const overviewText = useOverviewText()
+  const overviewText = usePlaceText()
   // A hosted user is not told where the server listens.
   const hosted = useIsHostedUser()
   const { account, imports, integrity, reach, address, version, started } = status

@@ -1,6 +1,7 @@
 /** The top of the Network page: how friends reach the user, the picture, and one row for each part of the node. */
 import { CircleAlert, CircleCheck, Info, type LucideIcon } from 'lucide-react'
 import { type NodeOverview, rowNames, type Tone } from '../../../../node-core/contract/api/overview.ts'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { useReachable } from '../../../app/live-context.tsx'
 import { Pending } from '../../../components/social/controls.tsx'
 import { OwnTrouble } from '../../../components/social/why-waiting.tsx'
@@ -11,7 +12,6 @@ import { ConnectOverInternet } from '../connect.tsx'
 import css from './overview.module.css'
 import { Picture } from './picture.tsx'
 import { OverviewRow, type RowActions } from './row.tsx'
-import { useOverviewText } from './text.ts'
 
 const icons: Readonly<Record<Tone, LucideIcon>> = { good: CircleCheck, neutral: Info, warning: CircleAlert }
 
@@ -28,7 +28,7 @@ function consequencesOf({ headline, tone, rows: { server, mail } }: NodeOverview
 }
 
 export function Overview(actions: RowActions) {
-  const text = useOverviewText()
+  const text = usePlaceText()
   const { data: node, error } = useOverview()
   const isCurrent = useReachable()
   // The wording depends on the role.

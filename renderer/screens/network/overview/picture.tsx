@@ -4,11 +4,11 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { type Link as Line, type Links, overview } from '../../../../node-core/contract/api/overview.ts'
 import type { Text } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { Pending } from '../../../components/social/controls.tsx'
 import { Monogram, profilePath } from '../../../components/social/person.tsx'
 import { useRead } from '../../../queries/api.ts'
 import css from './picture.module.css'
-import { useOverviewText } from './text.ts'
 
 interface Entry extends Line {
   readonly id: string
@@ -37,7 +37,7 @@ function captionOf({ connected, path }: Line, text: Text): string {
 
 /** `home` names the computer that sends for the account, if that is another one. */
 export function Picture({ home }: { home: string | null }) {
-  const text = useOverviewText()
+  const text = usePlaceText()
   const { data: links, error } = useRead(overview['overview.links'], {}, { watch: true })
   if (!links)
     return (
@@ -85,7 +85,7 @@ interface SideProps {
 }
 
 function Side({ side, entries, more, href, add }: SideProps) {
-  const text = useOverviewText()
+  const text = usePlaceText()
   const last = entries.length === 0 ? add : more > 0 && text('overview.picture.more', { count: more })
   // All rows are equally high, so each takes one unit of the drawing.
   const height = entries.length + (last ? 1 : 0)

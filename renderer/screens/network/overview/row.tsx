@@ -2,13 +2,13 @@ import { AtSign, type LucideIcon, Mail, Server, Waypoints } from 'lucide-react'
 import { type ReactNode, useId } from 'react'
 import { Link } from 'wouter'
 import type { NodeOverview, RowName, Rows } from '../../../../node-core/contract/api/overview.ts'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { useCapability } from '../../../app/session/session-context.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import social from '../../../components/social/social.module.css'
 import { useRouteCheck } from '../route-check.tsx'
 import { TurnOnMail } from '../turn-on-mail.tsx'
 import css from './overview.module.css'
-import { useOverviewText } from './text.ts'
 
 export interface RowActions {
   isOperator: boolean
@@ -33,7 +33,7 @@ function aboutOf(name: RowName, { server, peer }: Rows) {
 }
 
 export function OverviewRow({ name, node, ...actions }: RowActions & { name: RowName; node: NodeOverview }) {
-  const text = useOverviewText()
+  const text = usePlaceText()
   const heading = useId()
   const mayChange = useCapability('admin') && actions.isOperator
   const check = useRouteCheck(text('overview.check'), checkedRoutes[name])

@@ -1,6 +1,7 @@
 import { useIntl } from 'react-intl'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { formatBytes } from '../../../components/format/bytes.ts'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
@@ -16,7 +17,7 @@ const kinds = ['log', 'blobs', 'library', 'search', 'staging'] as const
 
 /** Disk usage, export and deletion. */
 export function StorageSection() {
-  const text = useText()
+  const text = usePlaceText()
   const { data: use, error, isLoading, refetch } = useStorage()
   const command = useHost().offers('data.show') ? text('computer.quit') : 'vivim stop'
   return (

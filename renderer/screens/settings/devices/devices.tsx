@@ -7,6 +7,7 @@ import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { ServerFolder } from '../../../../node-core/contract/home-server.ts'
 import { hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { usePreference } from '../../../app/preferences-context.tsx'
 import { useCapability, useSession } from '../../../app/session/session-context.tsx'
 import { withKnown } from '../../../app/shell/known-devices.ts'
@@ -175,7 +176,7 @@ export function DeviceEntry(props: {
   restore?: ((server: HomeServer) => void) | undefined
 }) {
   const { device, own, may, restore } = props
-  const text = useText()
+  const text = usePlaceText()
   const intl = useIntl()
   const [asking, setAsking] = useState<'rename' | 'revoke' | 'changes'>()
   const [failure, setFailure] = useState<unknown>()
@@ -193,7 +194,7 @@ export function DeviceEntry(props: {
   return (
     <Entry
       name={name}
-      own={own && text('devices.own')}
+      own={own && text(current ? 'devices.node' : 'devices.own')}
       state={
         isJoining ? text('server.joining') : isReplaced ? text('server.replaced') : hasState && text(`devices.state.${state}`)
       }

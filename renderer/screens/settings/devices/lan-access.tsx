@@ -4,6 +4,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { Switch } from '../../../components/forms/switch.tsx'
 import { PageSection } from '../../../components/parts.tsx'
 import { usePairings } from '../../../queries/devices.ts'
+import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { useSetLanAccess } from '../../../queries/network.ts'
 
 /** The LAN access setting. Only on the node's own computer. */
@@ -12,7 +13,7 @@ export function LanAccess() {
   const host = useHost()
   const { data } = usePairings()
   const save = useSetLanAccess()
-  if (!data || !(host.offers('network.set') || isLoopbackUrl(location.origin))) return null
+  if (useIsHostedUser() || !data || !(host.offers('network.set') || isLoopbackUrl(location.origin))) return null
   const open = data.certificate !== null
   // An external address was configured manually.
   if (!open && !data.addresses.every(isLoopbackUrl)) return null
