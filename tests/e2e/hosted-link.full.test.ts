@@ -163,6 +163,16 @@ it('opens on a phone while its author is off, carries replies both ways, and end
   await phone.locator('[data-by=author]', { hasText: 'In the fridge.' }).waitFor()
   if (realHost) await (await onPhone(hostedLinkOf(address, undefined))).getByText('In the fridge.').waitFor()
 
+  // On a phone, the post's bar has room for an answer, and its count of replies leads to them.
+  await page.setViewportSize({ width: 390, height: 500 })
+  await page.getByRole('link', { name: 'Open the post' }).click()
+  await page.getByText('Your link is ready').waitFor()
+  expect((await page.getByPlaceholder('Answer guests').boundingBox())?.width).toBeGreaterThanOrEqual(128)
+  await page.getByTitle('Reply', { exact: true }).click()
+  await expect.poll(async () => (await thread.getByText('In the fridge.').boundingBox())?.y).toBeLessThan(400)
+  await page.goBack()
+  await page.setViewportSize({ width: 1280, height: 720 })
+
   await page.evaluate((pasted) => {
     const clipboardData = new DataTransfer()
     clipboardData.setData('text', pasted)

@@ -8,6 +8,7 @@ import { countMessages } from '../../../node-core/contract/social/turns.ts'
 import { MAX_PASSAGE_LENGTH, quotableText } from '../../../node-core/text/passages.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { showLastGuestReply } from '../../components/social/links/guest-replies.tsx'
 import { OutcomeLink } from '../../components/social/outcome-link.tsx'
 import { filesOf, type LoadFile } from '../../components/social/post-body.tsx'
 import { Actions, PostByline } from '../../components/social/post-card.tsx'
@@ -54,6 +55,13 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
   function closePane(): void {
     setPane('')
     bar.current?.querySelector<HTMLElement>('[aria-expanded]')?.focus()
+  }
+  function toggleReplies(): void {
+    if (replies.length > 0) setPane(hasPane ? '' : 'replies')
+    else {
+      write.current?.()
+      showLastGuestReply()
+    }
   }
   const asides = useMemo(() => {
     const byUnit = Map.groupBy(
@@ -169,13 +177,7 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
           ) : (
             <NoReplies post={post} />
           )}
-          <Actions
-            post={post}
-            replies={{
-              isOpen: hasPane,
-              toggle: () => (replies.length === 0 ? write.current?.() : setPane(hasPane ? '' : 'replies')),
-            }}
-          />
+          <Actions post={post} replies={{ isOpen: hasPane, toggle: toggleReplies }} />
         </div>
       }
     />

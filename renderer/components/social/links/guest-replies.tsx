@@ -7,6 +7,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { withoutSaved } from '../../../queries/drafts.ts'
 import { useMessageDraft } from '../../../queries/message-draft.ts'
 import { useRead } from '../../../queries/social.ts'
+import { eachFrame } from '../../../screens/reader/transcript/each-frame.ts'
 import { ActionButton } from '../../forms/action-button.tsx'
 import { TextArea } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
@@ -14,6 +15,19 @@ import { Notice } from '../../notice.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
 import { ReplyList } from './reply-list.tsx'
+
+const SETTLING_FRAMES = 30
+
+/** The reader measures its rows as they come into view, which pushes the replies down, so one scroll is not enough. */
+export function showLastGuestReply(): void {
+  const reply = document.querySelector<HTMLElement>(`.${css.thread} li:last-child`)
+  let frames = 0
+  if (reply)
+    eachFrame(reply, () => {
+      reply.scrollIntoView({ block: 'center' })
+      return frames++ < SETTLING_FRAMES
+    })
+}
 
 interface Props {
   share: string
@@ -29,11 +43,9 @@ export function GuestReplies({ share, hasAnswerField = false }: Props) {
   const hosted = useRead(shares['shares.get'], { share }, { enabled: isShown }).data?.hostedLink
   const answers = data?.items.filter(({ by }) => by !== 'guest').length
   const shownAnswers = useRef(answers)
-  const list = useRef<HTMLDivElement>(null)
   // The field that sends an answer can be far from the list.
   useEffect(() => {
-    if ((answers ?? 0) > (shownAnswers.current ?? Infinity))
-      list.current?.querySelector('li:last-child')?.scrollIntoView({ block: 'center' })
+    if ((answers ?? 0) > (shownAnswers.current ?? Infinity)) showLastGuestReply()
     shownAnswers.current = answers
   }, [answers])
   if (!isShown) return null
@@ -41,12 +53,10 @@ export function GuestReplies({ share, hasAnswerField = false }: Props) {
   return (
     <section className={css.thread} aria-label={text('links.guests')}>
       <h2>{text('links.guests')}</h2>
-      {(current.length > 0 || (data.mayAnswer && !data.unreadable?.hostPage)) && (
+      {(current.length > 0 || (data.mayAnswer && earlier.length === 0 && !data.unreadable?.hostPage)) && (
         <p className={social.soft}>{text(current.length > 0 ? 'links.guests.about' : 'links.guests.none')}</p>
       )}
-      <div ref={list}>
-        <ReplyList replies={current} />
-      </div>
+      <ReplyList replies={current} />
       {data.unreadable && (
         <Notice kind="warning">
           <p role="status">{text('links.unreadable', { count: data.unreadable.count })}</p>
