@@ -94,6 +94,9 @@ it.for([1280, 390])('reports, removes and changes roles at a width of %i px', { 
   await open(cy, `${home}?tab=reports`)
   await shows(cy, 'What a silly question')
   await check(cy, 'own-list')
+  await press(cy.page, 'Delete')
+  await press(dialogOf(cy), 'Delete')
+  await cy.page.getByText('What a silly question').waitFor({ state: 'detached' })
 
   await open(ada, home)
   await press(ada.page.getByRole('main'), 'Settings')

@@ -80,6 +80,20 @@ it('keeps a circle’s members and a phone from learning of each other', async (
   await phone.loses('For the family')
 })
 
+it('deletes a post on a phone when the circle’s owner removes it', async () => {
+  const { ada, phone, friend } = await setUp()
+  await using bo = await socialNode({ handle: 'bo' })
+  const circle = await circleOf(bo, 'Family', [ada])
+  await bo.call('circles.set-role', { circle, who: ada.did, role: 'admin' })
+  await settled(bo, ada)
+  await ada.call('circles.invite', { circle, who: friend })
+  const id = await share(ada, 'Buy pills', { circles: [circle] })
+  await phone.gets('Buy pills')
+  await settled(ada, bo)
+  await bo.call('circle-moderation.remove', { circle, id })
+  await phone.loses('Buy pills')
+})
+
 it('keeps posts, edits and replies from a circle’s phones while the circle is on hold after a restore', async () => {
   const { ada, phone, friend } = await setUp()
   await using staying = await deltaChatPhone('Cy', relay)

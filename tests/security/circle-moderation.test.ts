@@ -34,6 +34,16 @@ describe('reports', () => {
     expect([await entriesAt(cy), await noticesOf(cy, 'circle-report')]).toEqual([[], []])
   })
 
+  it('show the writer’s comment above the title of a conversation', async () => {
+    await using world = await start()
+    const { ada, cy, di } = world
+    const { id: copy } = await cy.call('feed.save', { id: question })
+    const id = await world.publish(cy, 'What a fool', { circles: [circle] }, { items: [copy] })
+    await world.delivered(report(di, id))
+    const { title } = await ada.call('posts.open', { post: id })
+    expect(await entriesAt(ada)).toMatchObject([{ text: `What a fool\n${title}` }])
+  })
+
   it('about a moderator go to the owner alone', async () => {
     await using world = await start()
     const { ada, bo, di } = world

@@ -6,6 +6,7 @@ import { pinLists } from '../../node-core/social/circles/store.ts'
 import { hiddenPosts } from '../../node-core/social/feed/timeline.ts'
 import { recordsOf } from '../kit/social/crafted.ts'
 import { noticesOf, prepareModeratedCircle, repliesAt } from '../kit/social/moderated-circle.ts'
+import { widen } from '../kit/social/widened.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
 const { circle, post, question, reply, start, postsAt, entriesAt, remove } = await prepareModeratedCircle()
@@ -131,7 +132,106 @@ describe('a removed post', () => {
   })
 })
 
+describe('a stored post with several audiences', () => {
+  const textAt = async ({ call }: Machine) => (await call('feed.thread', { id: post, stored: true })).post.text
+
+  it('stays with a named person outside the circle', async () => {
+    await using world = await start()
+    const { ada, bo, cy, di, delivered } = world
+    await delivered(di.call('circles.leave', { circle }))
+    await world.follow(di, cy)
+    await delivered(widen(cy, post, { people: [di.did] }))
+    await delivered(remove(bo, post))
+    await world.wait(10 * MINUTE)
+    for (const member of [ada, bo]) expect(await postsAt(member)).toEqual([])
+    expect(await textAt(di)).toBe('Buy walrus pills')
+    expect((await cy.call('shares.get', { share: post })).policy).toMatchObject({ circles: [], people: [di.did] })
+  })
+
+  it('stays with a member whom it also names', async () => {
+    await using world = await start()
+    const { ada, bo, cy, di, delivered } = world
+    await world.follow(di, cy)
+    await delivered(widen(cy, post, { people: [di.did] }))
+    await delivered(remove(bo, post))
+    await world.wait(10 * MINUTE)
+    for (const member of [ada, bo, di]) expect(await postsAt(member)).toEqual([question])
+    expect(await textAt(di)).toBe('Buy walrus pills')
+  })
+
+  it('stays in its other circle', async () => {
+    await using world = await start()
+    const { ada, bo, cy, di, delivered } = world
+    const other = await world.circleOf(cy, 'Pills', [di])
+    await delivered(widen(cy, post, { circles: [circle, other] }))
+    await delivered(remove(bo, post))
+    await world.wait(10 * MINUTE)
+    for (const member of [ada, bo, di]) expect(await postsAt(member)).toEqual([question])
+    expect((await di.call('feed.list', { circle: other })).items).toMatchObject([{ id: post }])
+  })
+})
+
+describe('a saved copy of a removed post', () => {
+  const share = ({ call }: Machine, copy: string) =>
+    call('shares.create', { comment: 'Look', items: [copy], policy: { circles: [circle] } })
+
+  it.each(['confirmed', 'waiting'])('cannot go back to the circle while the removal is %s', async (state) => {
+    await using world = await start()
+    const { ada, bo, cy, di } = world
+    const { id: copy } = await di.call('feed.save', { id: post })
+    for (const machine of state === 'waiting' ? [ada, cy] : [cy]) await machine.stop()
+    await world.delivered(remove(bo, post))
+    expect(await entriesAt(bo)).toMatchObject([{ state }])
+    await expect(share(di, copy)).rejects.toMatchObject({ code: 'saved-copy' })
+  })
+
+  it('leaves a post that already holds it, although its writer is off', async () => {
+    await using world = await start()
+    const { ada, bo, cy, di, delivered } = world
+    const { id } = await delivered(share(di, (await di.call('feed.save', { id: post })).id))
+    expect(JSON.stringify(await ada.call('posts.open', { post: id }))).toContain('walrus')
+    await cy.stop()
+    await delivered(remove(bo, post))
+    await world.wait(MINUTE)
+    for (const member of [ada, bo])
+      expect(await member.call('posts.open', { post: id })).toEqual({ comment: 'Look', units: [], attachments: [] })
+  })
+
+  it('stays in a post that already holds it if the removal is refused', async () => {
+    await using world = await start()
+    const { ada, bo, cy, di, delivered, visit } = world
+    const { id } = await delivered(share(di, (await di.call('feed.save', { id: post })).id))
+    await ada.stop()
+    await delivered(remove(bo, post))
+    await delivered(di.call('shares.edit', { share: id, comment: 'Look again' }))
+    for (const machine of [bo, cy, di]) await machine.stop()
+    const mail = ada.mailbox.splice(0)
+    await visit(ada, () => ada.call('circles.set-role', { circle, who: bo.did, role: 'member' }))
+    ada.mailbox.push(...mail)
+    for (const machine of world.machines) await machine.start()
+    await world.wait(MINUTE)
+    expect(await postsAt(di)).toContain(post)
+    expect(JSON.stringify(await bo.call('posts.open', { post: id }))).toContain('walrus')
+  })
+})
+
 describe('a removed reply', () => {
+  it.each(['confirmed', 'waiting'])('loses its kept text if its writer deletes it while the removal is %s', async (state) => {
+    await using world = await start()
+    const { ada, bo, cy, delivered } = world
+    if (state === 'waiting') await ada.stop()
+    await delivered(remove(bo, reply))
+    expect(await entriesAt(cy)).toMatchObject([{ state, text: 'Silly narwhal question' }])
+    await delivered(cy.call('feed.delete-reply', { id: reply }))
+    // A start applies every removal again.
+    await cy.stop()
+    for (const machine of state === 'waiting' ? [ada, cy] : [cy]) await machine.start()
+    await world.wait(MINUTE)
+    const entries = await entriesAt(cy)
+    expect(entries).toMatchObject([{ reply, state: 'confirmed' }])
+    expect(JSON.stringify(entries)).not.toContain('narwhal')
+  })
+
   it('leaves the thread of everyone, and stays in its writer’s list', async () => {
     await using world = await start()
     const { bo, cy, di } = world
@@ -202,6 +302,7 @@ describe('members', () => {
     for (const member of [ada, di]) expect(await postsAt(member)).toEqual([again, question])
     expect(await cy.call('shares.get', { share: post })).toMatchObject({
       content: { comment: 'Buy walrus pills' },
+      noRecipients: 'withdrawn',
       policy: { circles: [] },
     })
   })

@@ -70,7 +70,7 @@ export function createFeed(
   const fetchRecent = createRecent(deps, posts)
   reconcileReplies(deps, posts, threads)
   catchUpThreads(deps, posts, threads)
-  const { task: removing, ...removed } = applyRemovals(deps, posts, threads, replies.remove)
+  const { task: removing, deleteReply, ...removed } = applyRemovals(deps, posts, threads, replies.remove)
   const views = createViews(deps)
   const sharedWith = createSharedWith(deps)
   const circleIndexes = createCircleIndex(deps)
@@ -313,7 +313,7 @@ export function createFeed(
         return { answered: skipped !== undefined, ...(skipped ? { skipped } : {}) }
       },
       'feed.delete-reply': ifOpen(async ({ id }, { account }) => {
-        await replies.remove(account, id)
+        await deleteReply(account, id)
         return {}
       }),
       'feed.mark-read': ifOpen(async ({ id, extent }, { account }) => {

@@ -6,7 +6,8 @@ import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { FeatureHooks } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
-import { defineCollection, lastWriter } from '../../base/records/index.ts'
+import { defineCollection, highest } from '../../base/records/index.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { postId, type StoredPost, textOf } from '../../contract/social/post.ts'
@@ -17,27 +18,33 @@ import type { FeedDeps } from './deps.ts'
 import { circlesOf, findRemoval } from './find-removal.ts'
 import type { Posts } from './posts.ts'
 import { isReply, type Response } from './responses.ts'
-import { summaryOf } from './rules.ts'
 import type { Threads } from './threads.ts'
 import type { Feed } from './types.ts'
 
-/** By `removalKey`: what the account wrote and was told the removal of. `text` is a reply's, whose thread no longer has it. */
+/**
+ * By `removalKey`: the account's own posts and replies that were removed. `text` keeps a reply, which its thread no longer has.
+ * It is null once the writer has deleted it.
+ */
 const ownRemovals = defineCollection({
   name: 'feed.own-removal',
   source: 'none',
   subject: { circle: ({ circle }) => circle },
-  schema: z.object({ circle: circleId, id: postId, post: postId, text: z.string().optional() }),
+  schema: z.object({ circle: circleId, id: postId, post: postId, text: z.string().nullish() }),
   group: ({ circle }) => circle,
-  merge: lastWriter,
+  merge: highest(({ text }) => Number(text === null)),
   repeated: 'merged',
 })
+
+/** A moderator needs the writer's own comment too, since that is often what was reported. A content warning covers both. */
+const excerptOf = ({ content: { warning, comment, title } }: StoredPost): string =>
+  warning || [comment, title].filter(Boolean).join('\n')
 
 export function applyRemovals(
   deps: FeedDeps,
   posts: Posts,
   threads: Threads,
-  deleteOwnReply: (account: Did, id: string) => Promise<void>,
-): Pick<Feed, 'ownRemovals' | 'written'> & { task: FeatureHooks } {
+  removeReply: (account: Did, id: string) => Promise<void>,
+): Pick<Feed, 'ownRemovals' | 'written'> & { task: FeatureHooks; deleteReply: typeof removeReply } {
   const { context, circles, notifications, responses, sharing, timeline, withPost } = deps
   const exclusive = createLocks()
   /** By account and `removalKey`: what this process has applied. Whatever arrives later is checked when it is stored. */
@@ -66,7 +73,7 @@ export function applyRemovals(
     const name = (await circles.roster(account, circle))?.name ?? ''
     if (!known) await notifications.notify(account, { ...notice, circle: { id: circle, name }, text: request?.reason })
     else if (request?.reason) await notifications.replaceText(account, circle, id, request.reason)
-    if (!known || (text !== undefined && text !== known.text))
+    if (!known || (text !== undefined && known.text !== null && text !== known.text))
       await records.update((batch) => batch.put(ownRemovals, key, { circle, id, post, ...(text !== undefined && { text }) }))
   }
 
@@ -94,7 +101,7 @@ export function applyRemovals(
   async function applyToOwnReply(account: Did, removal: Removal, reply: Response, post: StoredPost): Promise<void> {
     if (!(await circlesOf(deps, account, post)).includes(removal.circle)) return
     await tellWriter(account, removal, post.id, reply.body?.text ?? (await responses.deletedOwn.get(account, reply.id)))
-    if (removal.state === 'confirmed' && isReply(reply)) await deleteOwnReply(account, reply.id)
+    if (removal.state === 'confirmed' && isReply(reply)) await removeReply(account, reply.id)
   }
 
   async function applyToReply(account: Did, removal: Removal, under: string): Promise<void> {
@@ -148,11 +155,24 @@ export function applyRemovals(
         return task.closeAccount?.(account)
       },
     },
+    /** Deletes a reply from its thread. If it was removed from a circle, this also deletes the text that its writer kept. */
+    async deleteReply(account, id) {
+      const records = context.records(account)
+      const kept = (await records.all(ownRemovals)).filter(({ value }) => value.id === id && value.post !== id)
+      if (kept.length === 0) return await removeReply(account, id)
+      await exclusive(account, async () => {
+        await removeReply(account, id).catch(ignoreErrors('not-found'))
+        await records.update((batch) => {
+          for (const { key, value } of kept) batch.put(ownRemovals, key, { ...value, text: null })
+        })
+        await responses.deletedOwn.delete(account, id)
+      })
+    },
     async ownRemovals(account, circle) {
       const own = new Map<string, { post: string; text: string | undefined }>()
       for (const { value } of await context.records(account).all(ownRemovals, circle)) {
         const post = value.id === value.post ? await timeline.find(account, value.id) : undefined
-        own.set(value.id, { post: value.post, text: post ? summaryOf(post) : value.text })
+        own.set(value.id, { post: value.post, text: post ? excerptOf(post) : (value.text ?? undefined) })
       }
       return own
     },
@@ -165,7 +185,7 @@ export function applyRemovals(
         return { ...place, writer: reply.author, key: reply.body.key, version: String(reply.revision), text: reply.body.text }
       // The package's id is random, so the version cannot be used to guess the text.
       const version = scopedId('post-version', post.package?.blob ?? '', post.content.warning ?? '', textOf(post.content))
-      return { ...place, writer: post.author, key: post.key, version, text: summaryOf(post) }
+      return { ...place, writer: post.author, key: post.key, version, text: excerptOf(post) }
     },
   }
 }

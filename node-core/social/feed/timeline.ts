@@ -195,6 +195,7 @@ export function createTimeline(
     /** Like `get`, without expired posts. */
     findEntry,
     find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
+    isHidden: async (account: Did, id: string) => (await records(account).get(hiddenPosts, id)) !== undefined,
     remove,
     scan,
     /** The newest private and own posts, however many public ones came after them. */

@@ -50,7 +50,8 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
     if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
     if (share.noRecipients === 'invited') return [text('places.state.invited'), Clock]
     if (share.noRecipients === 'invite-ended') return [text('places.state.invite-ended'), CircleAlert]
-    if (share.noRecipients === 'withdrawn') return [text('places.state.withdrawn'), CircleAlert]
+    if (share.noRecipients === 'withdrawn')
+      return [text(policy.circles.length > 0 ? 'places.state.withdrawn' : 'places.state.left'), CircleAlert]
     if (policy.public && !reachable) return [text('places.state.public.vivim'), Check]
     return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : CircleAlert]
   }

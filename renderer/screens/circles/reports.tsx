@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { Link } from 'wouter'
 import { circleModeration, type ModerationEntry } from '../../../node-core/contract/api/social/circle-moderation.ts'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
+import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
@@ -69,6 +70,15 @@ function Entry({ circle, entry, ask }: { circle: CircleDetail; entry: Moderation
       {entry.text !== undefined && (report || !reply) && (
         <div>
           <Link href={`/post/${post}${reply ? `#${reply}` : ''}`}>{text('moderation.view')}</Link>
+        </div>
+      )}
+      {!report && reply && entry.text !== undefined && mayAct && (
+        <div>
+          <ActionButton
+            label={text('social.delete')}
+            warning={text('social.final')}
+            action={(call) => call(feed['feed.delete-reply'], { id: reply })}
+          />
         </div>
       )}
       {report && about && post && mayAct && (isOpen || (state === 'post-removed' && report.isMember)) && (

@@ -2,8 +2,12 @@
 import { canonicalPolicy } from '../../../node-core/social/sharing/rules/policy.ts'
 import { shares } from '../../../node-core/social/sharing/store/collections.ts'
 
-/** Gives a sent post more people, or makes it public. `author` is a `socialNode` or a simulated machine. */
-export async function widen(author, id: string, audience: { people?: string[]; public?: true }): Promise<void> {
+/** Gives a sent post more people or circles, or makes it public. `author` is a `socialNode` or a simulated machine. */
+export async function widen(
+  author,
+  id: string,
+  audience: { circles?: string[]; people?: string[]; public?: true },
+): Promise<void> {
   await author.node.context.records(author.did).update(async (batch) => {
     const share = await batch.get(shares, id)
     const policy = canonicalPolicy({ ...share.policy, ...audience })

@@ -23,7 +23,7 @@ const noRecipientsTexts: Record<NonNullable<Share['noRecipients']>, string> = {
   'invited': 'Nobody has this yet. It is sent once your invite has been accepted.',
   'invite-ended': 'Nobody gets this, because its invite expired or was cancelled. Share it again with --invite.',
   'no-followers': 'Nobody gets this yet, because you have no followers. Run “vivim invite --once”.',
-  'withdrawn': 'Nobody has this, because its circle is gone, or you are a viewer or no longer a member.',
+  'withdrawn': 'Nobody has this, because it has left its circle, the circle is gone, or you are a viewer or no longer a member.',
   'excluded': 'Nobody gets this. “vivim share view-as ID WHO” tells why a person is left out.',
 }
 

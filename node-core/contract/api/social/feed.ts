@@ -331,7 +331,7 @@ export const feed = defineMethods({
     ...write,
     http: 'DELETE /api/v1/replies/{id}',
     protective: true,
-    summary: 'Deletes your reply, or any reply to your post.',
+    summary: 'Deletes your reply, also one that a circle has removed, or any reply to your post.',
     reads: 'library',
     input: one,
     output: nothing,

@@ -246,7 +246,7 @@ export const share = z
       .enum(['empty-circle', 'invited', 'invite-ended', 'no-followers', 'excluded', 'withdrawn'])
       .optional()
       .describe(
-        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `invite-ended`: its invite expired or was cancelled. `excluded`: its policy, a block or a later joining leaves everyone out. `withdrawn`: you can no longer post in its circles.',
+        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `invite-ended`: its invite expired or was cancelled. `excluded`: its policy, a block or a later joining leaves everyone out. `withdrawn`: it has left its circles, or you can no longer post in them.',
       ),
     notTold: z
       .object({ total: count, people: z.array(person).describe('The first 20.') })

@@ -1,4 +1,4 @@
-/** What a node knows of one removal of a post or a reply. */
+/** The stored state of one removal of a post or a reply. */
 import { z } from 'zod'
 import { did, time } from '../../../contract/api/fields.ts'
 import { circleId } from '../../../contract/social/policy.ts'

@@ -134,6 +134,7 @@ async function standingOf(
 ): Promise<Standing> {
   if (!id || !circle) return 'unknown'
   const post = await deps.posts.find(account, id)
+  if (!post && (await deps.posts.isHidden(account, id))) return 'unknown'
   if (!post?.permissions.save) return 'ended'
   const claim = await deps.reconcile.find(account, circleScope(circle.id), itemId(id))
   const live = claim?.proof && !claim.removed && fromBytes(postProof, claim.proof).claim.live

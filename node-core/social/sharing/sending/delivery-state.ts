@@ -44,7 +44,8 @@ export async function noRecipientsOf(
   if (isAwaited) return 'invited'
   const invite = await deps.invites.findFor(account, share.id)
   if (invite?.state === 'open' && !invite.circle) return 'invited'
-  if (!hasAudience(policy)) return invite && invite.state !== 'used' ? 'invite-ended' : 'excluded'
+  if (!hasAudience(policy) && invite && invite.state !== 'used') return 'invite-ended'
+  if (!hasAudience(policy) && share.askedPolicy.circles.length === 0) return 'excluded'
   if (policy.people.length === 0 && rosters.length === 0) return 'withdrawn'
   return policy.people.length === 0 && rosters.every((roster) => readersOf(roster).length === 1) ? 'empty-circle' : 'excluded'
 }

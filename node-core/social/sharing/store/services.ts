@@ -28,6 +28,8 @@ export interface StoredPosts {
   find(account: Did, id: string): Promise<StoredPost | undefined>
   /** A post, even if it has expired. */
   get(account: Did, id: string): Promise<{ post: StoredPost } | undefined>
+  /** Whether a moderator has removed the post, and the circle's owner can still refuse that. */
+  isHidden(account: Did, id: string): Promise<boolean>
 }
 
 /** Enough to decide who may read an own share. */
