@@ -203,11 +203,25 @@ export const libraryFeatures = featureList<LibraryCore>()
       return sessions
     },
   })
+  .add('memory', {
+    hosted: ['status', 'list', 'get', 'notes', 'set-note', 'files'].map((verb) => `memory.${verb}`),
+    create: async (context, { library, scopes: { scopeOf } }) =>
+      (await import('./memory.ts')).createMemoryFeature(context, library, scopeOf),
+  })
   .add('assistant', {
     hosted: ['assistant.activity'],
     async create(
       context,
-      { library: { library, projects, handlers, damage }, imports, sessions, workAhead, scopes: { scopeOf }, dispatch, later },
+      {
+        library: { library, projects, handlers, damage },
+        imports,
+        sessions,
+        memory,
+        workAhead,
+        scopes: { scopeOf },
+        dispatch,
+        later,
+      },
     ) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
@@ -215,6 +229,7 @@ export const libraryFeatures = featureList<LibraryCore>()
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
         sessions,
         scopeOf,
+        readMemory: memory.read,
         onAccess: workAhead.assistants.add,
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,

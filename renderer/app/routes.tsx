@@ -8,6 +8,7 @@ import { lazyComponent } from './lazy-component.tsx'
 
 const Search = lazy(() => import('../screens/search/search.tsx'))
 const Notes = lazyComponent(() => import('../screens/notes/notes.tsx')).Part
+const Memory = lazyComponent(() => import('../screens/memory/memory.tsx')).Part
 const Passages = lazyComponent(() => import('../screens/passages/passages.tsx')).Part
 const Capture = lazy(() => import('../screens/capture/capture.tsx'))
 const Imports = lazy(() => import('../screens/imports/imports.tsx'))
@@ -74,6 +75,9 @@ export const Routes = () => (
     </Route>
     <Route path="/notes">
       <Library page={<Notes meanwhile={<Loading />} />} />
+    </Route>
+    <Route path="/memory">
+      <Library page={<Memory meanwhile={<Loading />} />} />
     </Route>
     <Route path="/passages">
       <Library page={<Passages meanwhile={<Loading />} />} />

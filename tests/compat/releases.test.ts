@@ -56,8 +56,11 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
 describe('the OpenAPI document of the current release', () => {
   const version = Object.keys(releases).at(-1) ?? ''
   const released = gunzipSync(readFileSync(join(import.meta.dirname, version, 'openapi.json.gz'))).toString()
-  /** The changelog has the upgrade step. A correction of a heading names no unit. */
-  const announced = ['/components/schemas/ShareUpdatePreview/properties/corrections/items/required/0']
+  /** The changelog has the upgrade step. A brief with notes is longer, and a correction of a heading names no unit. */
+  const announced = [
+    '/paths//api/v1/agents/briefs/post/responses/200/content/application/json/schema/properties/text/maxLength',
+    '/components/schemas/ShareUpdatePreview/properties/corrections/items/required/0',
+  ]
   it('has only the announced breaking changes in today’s document', () => {
     const before = JSON.parse(released)
     expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual(announced)

@@ -23,7 +23,7 @@ export const notRead: Record<string, string[]> = {
     ...['backups.get', 'sync.exchange', 'sync.heads', 'sync.parts', 'sync.fill', 'sync.stream'],
   ],
   'It looks at the computer that runs the test': [
-    ...['agents.list', 'agents.plan', 'watching.suggest', 'backups.places', 'tunnel.programs'],
+    ...['agents.list', 'agents.plan', 'watching.suggest', 'memory.files', 'backups.places', 'tunnel.programs'],
   ],
 }
 

@@ -22,6 +22,8 @@ const change = async (page: Page): Promise<void> => {
 
 export const noteScenes: readonly Scene[] = [
   screen('notes', 'sample', '/notes'),
+  screen('memory', 'sample', '/memory'),
+  screen('memory-notes', 'sample', '/memory?tab=notes'),
   screen('notes-empty', 'empty', '/notes'),
   acted('notes-written', 'sample', '/notes', write),
   acted('notes-changed', 'sample', '/notes', change),

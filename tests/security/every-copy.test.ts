@@ -130,12 +130,13 @@ const uses: Record<string, Use | null> = {
   'web-links.preview': items,
   'continuations.prepare': ({ conversation }) => ({ id: conversation }),
   'agents.continue': ({ conversation }) => ({ id: conversation, program: 'claude-code' }),
+  'memory.get': ({ conversation }) => ({ id: conversation }),
   search: () => ({ query: 'cellar winter' }),
   read_conversation: whole,
   draft_share: ({ conversation }) => ({ items: [conversation] }),
 }
-/** These fail for a reason of their own: no mailbox is set up, and the chat was no agent's session. */
-const mayFail = ['computers.send', 'conversations.original', 'agents.continue']
+/** These fail for a reason of their own: no mailbox is set up, and the chat is no agent's session and no memory. */
+const mayFail = ['memory.get', 'computers.send', 'conversations.original', 'agents.continue']
 
 const takesConversation = (input: z.ZodType): boolean =>
   /A conversation[.,]|A unit:/.test(JSON.stringify(z.toJSONSchema(input, { io: 'input', unrepresentable: 'any' })))

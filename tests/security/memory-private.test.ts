@@ -1,13 +1,16 @@
 /** Assistants' memories that belong to no project are closed to assistants and tokens until the user opens them. */
 import { expect, it } from 'vitest'
+import { recordReader } from '../../node-core/base/records/index.ts'
 import { type ConversationId, toBase32 } from '../../node-core/contract/ids.ts'
 import { conversationIdFor } from '../../node-core/library/conversations/index.ts'
+import { createIntake } from '../../node-core/library/imports/intake/intake.ts'
 import { conversationChoices } from '../../node-core/library/projects/records.ts'
 import { forTest, testFolder } from '../kit/cleanup.ts'
 import { claudeMemories, writeClaudeExport } from '../kit/exports/memories.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { answerOf } from '../kit/nodes/token-calls.ts'
 import { uploaderOn } from '../kit/nodes/uploads.ts'
+import { testStore } from '../kit/store/store.ts'
 
 async function withClaudeExport() {
   const home = testFolder()
@@ -40,21 +43,14 @@ it('keeps Claude’s memories private until the user opens them', async () => {
 })
 
 it('stores the Private record before the memory, for a computer with an earlier release', async () => {
-  const { node, id, records } = await withClaudeExport()
-  const before = await node.call('conversations.get', { conversation: id })
-  expect(before.private).toBe(true)
-  const seen: boolean[] = []
-  const other = [{ account_uuid: 'a2', conversations_memory: 'Rows on Sundays.' }]
-  const second = toBase32(conversationIdFor(node.did, 'claude', 'memories:a2'))
-  await node.call('imports.open', { paths: [writeClaudeExport(testFolder(), other)] })
-  // The background task that adds missing records has not run when the document first shows.
-  await expect
-    .poll(async () => {
-      const isStored = await node.call('conversations.get', { conversation: second }).then(Boolean, () => false)
-      if (isStored) seen.push((await records.get(conversationChoices, second))?.private === true)
-      return seen
-    })
-    .toEqual([true])
+  await using store = await testStore()
+  const parts = store.intakeParts(store.random(16))
+  const intake = createIntake(parts)
+  await intake.add({ source: 'claude', key: 'memories', messages: [], extra: { kind: 'memory' } })
+  const records = recordReader({ reader: parts.reader, account: parts.account.id, keys: () => parts.keys })
+  const id = toBase32(conversationIdFor(parts.account.did, 'claude', 'memories'))
+  expect(await records.get(conversationChoices, id)).toEqual({ private: true })
+  expect(await intake.find('claude', 'memories')).toBeUndefined()
 })
 
 it('closes a memory that an earlier release imported without a record', async () => {

@@ -35,7 +35,7 @@ type IdField = (typeof idFields)[number]
 const otherFields = new Set(
   `keepDeleted accountOnly suspended uses group count member earlierPosts stored keepChanges remembered via homeServer action input
   minQuestions maxQuestions lastBefore folded timeZone wait search filters keepsPrivate report
-  restore backupKey lacks marker remote assistants
+  readers restore backupKey lacks marker remote assistants
   upTo later made above rest recall showSecrets perConversation withoutSecrets guestReplies invite except
   headings add newMessages accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
@@ -64,6 +64,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'computers.send': ({ conversation, device }) => [{ conversation }, { conversation, device }],
   'shares.prepare': ({ conversation }) => [{ conversation }],
   'conversations.get': ({ conversation }) => [{ conversation }],
+  'memory.get': ({ conversation }) => [{ id: conversation }],
   'conversations.tree': ({ conversation }) => [{ conversation }],
   'conversations.messages': ({ conversation, message }) => [
     { conversation },
@@ -422,6 +423,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
   expect(cases.length).toBeGreaterThan(40)
   cases.push(
     ['projects.work', { project }],
+    ['memory.set-note', { project, text: 'Mine now' }],
     ['projects.blame', { project, path: 'a.ts', text: 'const a = 1' }],
     ['projects.activity', { project, until: 0 }],
     ['offers.skip', { conversations: [ids.conversation] }],

@@ -207,6 +207,7 @@ describe('for an assistant, a private project', () => {
       list_conversations: [{}, { project: hidden.project }],
       read_conversation: [{ conversation: ids['walrus plan'] }, { conversation: ids['walrus plan'], overview: true }],
       blame: [{ path: 'plan.ts', text: 'plan', project: hidden.project }],
+      read_memory: [{}, { project: hidden.project }],
       draft_share: [{ items: [hidden.unit] }],
       save_snippet: [],
       search_shared: [{ query: 'plan' }],
@@ -295,6 +296,7 @@ describe('every method, stream and tool in the contract', () => {
     const open = await importSessions(ada, home, { [`stork plan ${secret}`]: join(home, secret) })
     const conversation = Object.entries(open).find(([title]) => title.startsWith('stork'))?.[1] ?? ''
     await ada.call('notes.create', { text: `A plan with ${secret}` })
+    await ada.call('memory.set-note', { text: `I plan with ${secret}` })
     const share = { items: [conversation], comment: `A plan with ${secret}`, policy: { circles: [circle] } }
     const keep = (await ada.call('shares.preview', { items: share.items, comment: share.comment })).redactions.map(({ id }) => id)
     const { id: post } = await ada.call('shares.create', { ...share, keep })

@@ -11,6 +11,7 @@ import type { Did } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
 import { problemKinds } from '../../contract/problem-kinds.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
+import type { ReadMemory } from '../../library/memory/index.ts'
 import { type Groups, isSession, shownQuestions } from '../../library/projects/index.ts'
 import type { AssistantText } from '../../library/redaction/index.ts'
 import { foreground } from '../../util/foreground.ts'
@@ -42,6 +43,7 @@ interface AssistantDeps extends ActivityDeps {
   groupsOf(account: number): Promise<Groups>
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
+  readMemory: ReadMemory
   onAccess: OnAccess
   catchUp: CatchUp
   /** Whether conversations of another computer may be missing. */
@@ -60,6 +62,7 @@ export interface Assistant extends Feature<typeof assistant & Detail> {
   readonly countRead: Activity['countRead']
   readonly isDamaged: AssistantDeps['isDamaged']
   readonly apiOf: AssistantDeps['apiOf']
+  readonly readMemory: ReadMemory
   /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
   unansweredNote(account: Did, limits: Limits): Promise<AssistantText | undefined>
   /** Imports the newest sessions. Returns what to tell an assistant if some are missing. */
@@ -85,6 +88,7 @@ export function createAssistant(
     groupsOf,
     detailOf,
     scopeOf,
+    readMemory,
     onAccess,
     catchUp: importNewest,
     retrying,
@@ -115,6 +119,7 @@ export function createAssistant(
     groupsOf,
     sessions,
     caller: { account, scope: scopeOf(account, limits) },
+    readMemory: (asked) => readMemory(account, asked),
     transcripts,
     briefItems,
     unansweredNote: () => unansweredNote(account, limits),
@@ -188,6 +193,7 @@ export function createAssistant(
     release,
     unansweredNote,
     apiOf,
+    readMemory,
     isDamaged,
     catchUp,
     closeAccount: release,

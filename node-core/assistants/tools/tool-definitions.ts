@@ -80,6 +80,19 @@ export const toolDefinitions = {
       project: filters.project.describe('A project’s name or id. Default: the one that holds `path`, or else all.'),
     }),
   },
+  read_memory: {
+    title: 'Read notes and memories',
+    scope: 'read',
+    description:
+      'Gives the user’s notes for you, and what other assistants or computers remember about a project and about the user. Pass `next` as `cursor` for more.',
+    input: z.strictObject({
+      project: filters.project.describe('A project’s name or id. Default: the one that you work in.'),
+      cursor: z
+        .string()
+        .regex(/^\d{1,9}$/)
+        .optional(),
+    }),
+  },
   save_snippet: {
     title: 'Save to VIVIM',
     scope: 'write',

@@ -4,6 +4,7 @@ import type { LRUCache } from 'lru-cache'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { lastMessageOf } from '../../contract/library/last-message.ts'
+import type { Limits } from '../../contract/scope.ts'
 import { type ScopedCall, summaryOf } from '../../library/conversations/index.ts'
 import type { Groups } from '../../library/projects/index.ts'
 import { type AssistantText, assistantFilter, ownText } from '../../library/redaction/index.ts'
@@ -13,6 +14,7 @@ import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
 import { type Hit, hitAsEdited } from './edited-hits.ts'
+import { createMemoryTool, type MemoryToolDeps } from './memory-tool.ts'
 import { pageOfTexts } from './paging.ts'
 import { FOREIGN, meaningNoteOf, type ToolResult, type Tools } from './results.ts'
 import { createSessionTools, type SessionReads } from './session-tools.ts'
@@ -26,6 +28,7 @@ export interface ToolDeps {
   call: ApiCall
   groupsOf(account: number): Promise<Groups>
   sessions: SessionReads
+  readMemory: MemoryToolDeps['readMemory']
   caller: ScopedCall
   transcripts: TranscriptCache
   /** Every brief lists nearly the same sessions, while an agent waits. */
@@ -60,7 +63,7 @@ function fitted(page: ToolResult & { items: ToolResult[] }): ToolResult {
   return { ...page, items }
 }
 
-export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: string | undefined }): Tools {
+export function createTools(deps: ToolDeps, access: CircleAccess & Limits & { folder?: string | undefined }): Tools {
   const { call, groupsOf, transcripts, now } = deps
   const filter = assistantFilter(access)
   const sessions = createSessionTools(deps, filter)
@@ -167,6 +170,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
   return {
     ...createSharedTools(call, access),
     ...createWritingTools(deps, access),
+    read_memory: createMemoryTool({ ...deps, filter, open, describe, checkProject }, access),
 
     async search({ query, conversation: within, limit, cursor, ...given }) {
       const asked = { q: query, prefix: false, withoutSecrets: !access.showSecrets, ...(await filtersOf(given)) }

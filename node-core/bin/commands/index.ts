@@ -20,6 +20,7 @@ import { importCommand } from './library/import.ts'
 import { importsCommands } from './library/imports.ts'
 import { listCommand } from './library/list.ts'
 import { mcpCommand } from './library/mcp.ts'
+import { memoryCommands } from './library/memory.ts'
 import { noteCommands } from './library/notes.ts'
 import { organizeCommands } from './library/organize.ts'
 import { projectCommands } from './library/projects.ts'
@@ -84,6 +85,7 @@ export const topics: readonly Topic[] = [
       captureCommand,
       ...projectCommands,
       ...noteCommands,
+      ...memoryCommands,
       ...organizeCommands,
       deleteCommand,
       ...importsCommands,

@@ -31,6 +31,6 @@ export interface McpOptions {
 export interface ToolCall extends Pick<Access, 'name' | 'scopes'> {
   readonly tool: string
   readonly input: unknown
-  /** A snippet is private if the agent's folder is. */
+  /** A snippet is private if the agent's folder is, and memories are those of its project. */
   readonly folder: string | undefined
 }

@@ -122,7 +122,7 @@ export async function serveMcp(given: McpOptions, { input, output, errors }: Str
     const tool = listed().find((one) => one.name === asked)
     try {
       if (!tool) throw new VivimError('not-found', `There is no tool “${String(asked).slice(0, 60)}”.`)
-      const folder = tool.name === 'save_snippet' ? knownFolder() : undefined
+      const folder = ['save_snippet', 'read_memory'].includes(tool.name) ? knownFolder() : undefined
       const call: ToolCall = { name, scopes: write ? ['read', 'write'] : ['read'], tool: tool.name, input, folder }
       const once = () => callTool(given, call, signal)
       const text = await exclusive(() => (tool.annotations?.readOnlyHint ? repeatIfLost(once) : once()))

@@ -22,6 +22,7 @@ import { deleting } from './library/deleting.ts'
 import { chosenExports } from './library/exports.ts'
 import { imports } from './library/imports.ts'
 import { liveNotes } from './library/live-notes.ts'
+import { memory } from './library/memory.ts'
 import { notes } from './library/notes.ts'
 import { libraryOverview } from './library/overview.ts'
 import { projects } from './library/projects.ts'
@@ -100,6 +101,7 @@ export const api = {
   ...bulk,
   ...libraryOverview,
   ...savedSearches,
+  ...memory,
   ...copies,
   ...deleting,
   ...projects,

@@ -31,6 +31,7 @@ export const assistantToolNames = [
   'list_replies',
   'list_conversations',
   'blame',
+  'read_memory',
 ] as const
 
 const tokenId = z.string().regex(entityPattern)

@@ -19,7 +19,7 @@ const EXTENSION_MS = 60 * DAY
 /** An import brought a conversation if no other import has it, or if its outcome is 0 or 1: `imported` or `updated`. */
 const selectLatest = (open: string): string => `SELECT c.source, max(p.milliseconds) AS latest
   FROM conversation c CROSS JOIN contribution p
-  WHERE c.account = ? AND c.state = ? AND ${open} AND p.account = c.account AND p.conversation = c.id
+  WHERE c.account = ? AND c.state = ? AND c.document = 0 AND ${open} AND p.account = c.account AND p.conversation = c.id
     AND (c.contributions = 1 OR EXISTS (SELECT 1 FROM import_item i
       WHERE i.account = ? AND i.import = p.import AND i.conversation = p.conversation AND i.outcome < 2))
     AND p.import NOT IN (SELECT u.import FROM undone_import u WHERE u.account = ?)

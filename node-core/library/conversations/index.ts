@@ -10,7 +10,7 @@ export type { Grouping, Membership } from './facets/grouping.ts'
 export { type TagRow, taggingOf, taggingsIn, taggingsNamed, tagsOf, tagsOfMany } from './facets/tag-reads.ts'
 export { foldedTag, taggingName } from './facets/taggings.ts'
 export { conversationIdFor, messageKeyFor } from './ids.ts'
-export { conversationEvent, correctionEvent } from './ingest/direct.ts'
+export { conversationEvent, correctionEvent, documentEvent } from './ingest/direct.ts'
 export { prepareGrowth } from './ingest/growth.ts'
 export {
   contentTag,

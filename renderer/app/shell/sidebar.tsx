@@ -28,13 +28,13 @@ const places: readonly Place[] = [
     to: '/',
     name: 'app.library',
     icon: LibraryBig,
-    paths: /^\/(?:$|notes$|passages$|c\/|import|overview|search|offers|capture|projects\/)/,
+    paths: /^\/(?:$|notes$|memory$|passages$|c\/|import|overview|search|offers|capture|projects\/)/,
   },
   { to: '/messages', name: 'chat.title', icon: MessageCircle, paths: /^\/messages/ },
   { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, paths: /^\/circles/ },
   { to: '/people', name: 'social.nav.people', icon: Users, paths: /^\/people/ },
 ]
-const withConversations = /^\/(?:$|notes$|passages$|c\/|overview|projects\/)/
+const withConversations = /^\/(?:$|notes$|memory$|passages$|c\/|overview|projects\/)/
 const withCircles = /^\/(?:feed|post|circles|people|profile|shares|notifications)/
 
 interface SidebarProps {

@@ -22,6 +22,8 @@ import { UpgradeCopy } from './upgrade-copy.tsx'
 
 interface DeletionProps {
   readonly conversations: readonly { readonly id: ConversationId; readonly title?: string | null | undefined }[]
+  /** For a document, which the usual words would call a conversation. */
+  readonly words?: { readonly title: string; readonly text: string }
   readonly busy?: boolean
   readonly error?: unknown
   /** Deletes the conversations themselves. */
@@ -40,7 +42,7 @@ function ignoreSecondClick(): void {
   window.addEventListener('click', swallow, { capture: true, once: true })
 }
 
-export default function DeletionDialog({ conversations, busy, error, confirm, close }: DeletionProps) {
+export default function DeletionDialog({ conversations, words, busy, error, confirm, close }: DeletionProps) {
   const text = useText()
   const intl = useIntl()
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set())
@@ -87,7 +89,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
   const list = { ticked, setTicked }
   return (
     <ConfirmDialog
-      title={count === 1 ? text('library.delete.title') : text('library.bulk.delete', { count })}
+      title={words?.title ?? (count === 1 ? text('library.delete.title') : text('library.bulk.delete', { count }))}
       action={text('library.delete.action')}
       danger
       busy={busy || removing.isPending || all.isFetching}
@@ -102,7 +104,7 @@ export default function DeletionDialog({ conversations, busy, error, confirm, cl
           <strong>{conversations[0]?.title || text('library.untitled')}</strong>
         </p>
       )}
-      <p>{text('library.delete.text')}</p>
+      <p>{words?.text ?? text('library.delete.text')}</p>
       <Copies kind="conversations" items={own.data?.conversations} {...list} />
       <Copies kind="shares" items={all.data?.shares} details={audiences} {...list} />
       <Copies kind="drafts" items={all.data?.drafts} {...list} />

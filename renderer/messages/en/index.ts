@@ -26,6 +26,7 @@ import library from './library.json' with { type: 'json' }
 import links from './links.json' with { type: 'json' }
 import locked from './locked.json' with { type: 'json' }
 import mail from './mail.json' with { type: 'json' }
+import memory from './memory.json' with { type: 'json' }
 import moderation from './moderation.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
@@ -91,6 +92,7 @@ export default {
   ...links,
   ...locked,
   ...mail,
+  ...memory,
   ...moderation,
   ...nodes,
   ...notes,

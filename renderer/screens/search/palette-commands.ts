@@ -70,6 +70,7 @@ const own: readonly OwnCommand[] = [
       go('/passages')
     },
   },
+  { id: 'memory', name: 'memory.title', words: 'commands.memory.words', group: 'go', act: ({ go }) => go('/memory') },
   { id: 'new-project', name: 'projects.new', group: 'do', act: ({ go }) => go('/projects/new') },
   { id: 'followers', name: 'social.people.followers', group: 'go', act: ({ go }) => go('/people?list=followers') },
   { id: 'following', name: 'social.people.following', group: 'go', act: ({ go }) => go('/people?list=following') },

@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import type { AssistantReads } from '../../../node-core/contract/api/fields.ts'
 import { agentNames, agents, type Setup, type SetupPlan } from '../../../node-core/contract/api/library/agents.ts'
+import { memory } from '../../../node-core/contract/api/library/memory.ts'
 import { programNames } from '../../../node-core/contract/api/library/watching.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ReadsChoice } from '../../components/assistants/reads-choice.tsx'
@@ -36,6 +37,8 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
       const added: Setup[] = []
       for (const { target } of isReading ? missing : [])
         added.push(await call(agents['agents.set-up'], { target, on: true, recall, reads }))
+      if (isImporting && (await call(memory['memory.files'], {})).state === 'unasked')
+        await call(memory['memory.keep-files'], { on: true })
       return { folders, added, isImporting }
     },
     { answered: () => done?.() },
@@ -58,7 +61,7 @@ export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; k
           {unwatched.length > 0 && (
             <Switch
               label={count > 0 ? text('recall.sessions', { count, sources }) : text('recall.sessions.new')}
-              more={text(unwatched.some((one) => one.kind === 'exports') ? 'recall.exports' : 'recall.sessions.more')}
+              more={`${text(unwatched.some((one) => one.kind === 'exports') ? 'recall.exports' : 'recall.sessions.more')} ${text('memory.files.setup')}`}
               checked={wantsImport}
               change={setImport}
             />

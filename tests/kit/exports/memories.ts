@@ -1,4 +1,4 @@
-/** A Claude export with memories, and the memory files of agents in a temporary home folder. */
+/** A Claude export with memories. */
 import { join } from 'node:path'
 import { put } from '../nodes/projects.ts'
 
@@ -13,13 +13,13 @@ export const claudeMemories = [
 ]
 
 /** Returns the export's folder. */
-export function writeClaudeExport(home: string, memories: object = claudeMemories): string {
+export function writeClaudeExport(home: string): string {
   const folder = join(home, 'claude-export')
   const chat_messages = [{ uuid: 'm1', sender: 'human', text: 'When do I prune?', ...times }]
   const files = {
     conversations: [{ uuid: 'c1', name: 'Pruning', project_uuid: 'p1', chat_messages, ...times }],
     projects: [{ uuid: 'p1', name: 'Orchard', prompt_template: 'Answer as a pomologist.', docs: [], ...times }],
-    memories,
+    memories: claudeMemories,
   }
   for (const [name, content] of Object.entries(files)) put(join(folder, `${name}.json`), JSON.stringify(content))
   return folder

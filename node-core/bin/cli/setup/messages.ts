@@ -18,6 +18,13 @@ export interface Choices {
 export const WARNING = 'sends what it reads to its provider.'
 const READS = { sessions: 'your coding sessions', all: 'everything that is not private, including web chats' }
 
+export const FILES_UNASKED = 'Your agents have memory files, which VIVIM has not read. “vivim memory files on” keeps them.'
+const MEMORY = 'Keep the agents’ memory files and personal instructions too, unless you have turned that off.'
+
+/** `--yes` does not answer for a user who set up an agent earlier, and so was never asked. */
+export const offersMemory = (programs: readonly Setup[], yes: boolean): boolean =>
+  programs.length > 0 && !(yes && programs.some(({ installed }) => installed))
+
 export const nameOf = ({ target, folder }: Setup): string =>
   target === 'command' ? 'The vivim command' : `${agentNames[target]}${folder ? ` in ${oneLine(folder)}` : ''}`
 export const pathsOf = ({ files }: Setup): string[] => [...new Set(files.map(({ path }) => oneLine(path)))]
@@ -80,7 +87,7 @@ export function sayNextSteps(context: Context, added: readonly Setup[], notes: r
     )
 }
 
-export function planLines({ programs, folders }: SetupPlan, { given }: Choices, newStore: string | undefined): string[] {
+export function planLines({ programs, folders }: SetupPlan, { given, yes }: Choices, newStore: string | undefined): string[] {
   const keys =
     'Its keys go to the system’s keychain or, without one, behind a random passphrase in a file that only you can read.'
   const joining = 'Already have an account? “vivim restore FOLDER” or “vivim device add-node LINK” brings it here, also later.'
@@ -96,6 +103,7 @@ export function planLines({ programs, folders }: SetupPlan, { given }: Choices, 
   if (programs.length === 0) return [...library, 'No coding agent was found. Run setup again once you have used one.']
   return [
     ...library,
+    ...(offersMemory(programs, yes) ? [MEMORY] : []),
     `Add ${added} to:`,
     ...programs.map((one) => `  ${nameOf(one)}: ${one.problem ? `left out. ${one.problem}` : pathsOf(one).join(', ')}`),
     `Each program ${WARNING} Credentials that VIVIM recognises are removed first.`,

@@ -17,7 +17,7 @@ const MAX_CONVERSATIONS = 1000
 const MCP_WARNING = 'An assistant with “vivim mcp --project ID” can read whatever joins that project.'
 const SESSIONS_WARNING = 'This is a repository’s project, so assistants that read coding sessions can also read its web chats.'
 
-async function findProject(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
+export async function findProject(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
   const { items } = await node.call('projects.list', {}, signal)
   const [found, other] = items.filter(({ id, name }) => id === wanted || name?.toLowerCase() === wanted.toLowerCase())
   if (!found) throw new VivimError('not-found', `There is no project “${wanted}”. “vivim project list” names them.`)

@@ -17,7 +17,9 @@ import {
   asksToKeepOn,
   type Choices,
   confirm,
+  FILES_UNASKED,
   nameOf,
+  offersMemory,
   pathsOf,
   planLines,
   printAdditions,
@@ -177,6 +179,14 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   const { failures, missing, continues } = await waitForHistory(context, library, asksFirst)
   notes.push(...missing)
   if (continues) notes.push(CONTINUES)
+  await library
+    .use(async (node) => {
+      const { state, found } = await node.call('memory.files', {}, signal)
+      if (state !== 'unasked') return
+      if (offersMemory(plan.programs, choices.yes)) await node.call('memory.keep-files', { on: true }, signal)
+      else if (found.length > 0) notes.push(FILES_UNASKED)
+    }, true)
+    .catch((error: unknown) => failures.push(reasonOf(error)))
   const search = await library.use((node) => firstSearch(context, node), true)
   const { protectLibrary } = await import('../../cli/setup/protection.ts')
   notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst), true)))

@@ -3,12 +3,14 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { assistantReads, label } from '../fields.ts'
 
+/** The user's notes have a budget of their own. */
 export const MAX_BRIEF_CHARACTERS = 2000
 
 export const brief = defineMethods({
   'agents.brief': {
     http: 'POST /api/v1/agents/briefs',
-    summary: 'Lists the newest conversations of a folder’s project for an assistant, as “vivim recall” prints them.',
+    summary:
+      'Gives an assistant the user’s notes and the newest conversations of a folder’s project, as “vivim recall” prints them.',
     kind: 'json',
     callers: 'local',
     input: z.strictObject({
@@ -22,7 +24,7 @@ export const brief = defineMethods({
         .optional()
         .describe('The running session. It is named only after a compaction.'),
     }),
-    output: z.object({ text: z.string().max(MAX_BRIEF_CHARACTERS).describe('Empty if there is nothing to recall.') }),
+    output: z.object({ text: z.string().describe('Empty if there is nothing to recall.') }),
     errors: [],
   },
 })

@@ -27,6 +27,16 @@ export async function conversationEvent(
   }
 }
 
+/** Builds the event for one version of a document. All its versions are one import, which has the document's own id. */
+export async function documentEvent(owner: Did, document: Conversation, incarnation: number, spill: Spill) {
+  const { source, key } = document
+  const conversation = conversationIdFor(owner, source, key)
+  const encoded = await encodeConversation(document, spill)
+  const meta = { source, key, conversation, incarnation, import: conversation, updated: encoded.updated }
+  const parts = encodeParts({ ...meta, revision: READERS_REVISION }, encoded)
+  return { type: 'library.conversations-imported' as const, encoded: parts.map(({ value }) => value) }
+}
+
 /**
  * Builds the event that replaces some messages and fields of a stored conversation, as a part of the import `from`. `corrected`
  * holds only those messages, and its `asOf` must be no earlier than what is stored. Undefined if nothing differs.

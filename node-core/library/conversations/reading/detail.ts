@@ -34,7 +34,7 @@ export async function detailOf(
     kind: head.registers.kind?.[0] ?? null,
     incarnation: tree.row.incarnation,
     ...(extra ? { extra } : {}),
-    imports: imports.map((one) => toBase32(one) as ImportId).filter((one) => one !== ownImport(tree.source, head.key)),
+    imports: imports.map((one) => toBase32(one) as ImportId).filter((one) => one !== (ownImport(tree.source, head.key) ?? id)),
     leaves: ordered.slice(0, LEAVES).map((node) => {
       const entry = index.records.entry(node)
       // The selected message may have replies. Its branch then runs on to the newest of them.

@@ -36,6 +36,7 @@ import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
 
 // These would add to the first screen's script, and are often empty.
 const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
+const MemoryLink = lazy(() => import('./memory-link.tsx'))
 const FromFriends = lazy(() => import('./from-friends.tsx'))
 const DeviceDrafts = lazy(() => import('../../../components/social/device-drafts.tsx'))
 const WaitingDrafts = lazy(() => import('../../../components/social/waiting-drafts.tsx'))
@@ -84,6 +85,7 @@ export function Home({ isNarrow }: { isNarrow: boolean }) {
               text('library.home.holds', { conversations: status.account.conversations, messages: status.account.messages })}
           </small>
         </div>
+        <Suspense>{isSettled && <MemoryLink />}</Suspense>
         <Link href="/notes" className={`${buttons['button']} ${buttons['plain']}`}>
           {text('notes.title')}
         </Link>
