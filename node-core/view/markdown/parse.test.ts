@@ -1,7 +1,10 @@
 import * as fc from 'fast-check'
 import type { Nodes } from 'mdast'
+import { fromMarkdown } from 'mdast-util-from-markdown'
+import { gfmFromMarkdown } from 'mdast-util-gfm'
 import { describe, expect, it } from 'vitest'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
+import { markdownSyntax, mayHaveAddress, syntaxFor } from '../../text/markdown-syntax.ts'
 import { stripMarkdown } from '../../text/strip-markdown.ts'
 import { markCitations } from './citation-marks.ts'
 import { mask } from './mask.ts'
@@ -84,6 +87,26 @@ describe('Markdown as models write it', () => {
 
   it('removes the same marks from a snippet', () => {
     expect(stripMarkdown({ text: '습도는**60%**를, CO<sub>2</sub> 2~3', marks: [] }).text).toBe('습도는60%를, CO2 2~3')
+  })
+})
+
+describe('the extensions that are chosen for a text', () => {
+  const piece = fc.constantFrom(
+    ...'a _ + - . : | :- -: @ &#64; &#119;ww www WWW. http Https:// \\ .example [^1] [x] ~~ [ ] ]( ) !'.split(' '),
+    ...[' ', '\n', '\n\n', '- '],
+  )
+  const text = fc.array(piece, { maxLength: 10 }).map((pieces) => pieces.join(''))
+
+  it('give the same tree as all extensions', async () => {
+    const isSame = (one: string): void => {
+      const toTree = gfmFromMarkdown()
+      const chosen = toTree.filter(({ transforms }) => !transforms || mayHaveAddress(one))
+      expect(fromMarkdown(one, { extensions: syntaxFor(one), mdastExtensions: chosen })).toEqual(
+        fromMarkdown(one, { extensions: markdownSyntax, mdastExtensions: toTree }),
+      )
+    }
+    const examples: [string][] = [['a\n:-'], ['a\n-:'], ['a&#64;b.example'], ['&#119;ww.a.example'], ['a_b@c.example']]
+    await fc.assert(fc.property(text, isSame), { seed: 1, numRuns: 1000, examples })
   })
 })
 

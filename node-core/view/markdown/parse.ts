@@ -2,7 +2,7 @@
 import type { Root } from 'mdast'
 import { fromMarkdown } from 'mdast-util-from-markdown'
 import { gfmFromMarkdown } from 'mdast-util-gfm'
-import { markdownSyntax } from '../../text/markdown-syntax.ts'
+import { mayHaveAddress, syntaxFor } from '../../text/markdown-syntax.ts'
 import { mask } from './mask.ts'
 import { pieceSyntax, piecesToTree } from './pieces.ts'
 import { hasOnlyInlineTags, tidy } from './tidy.ts'
@@ -11,6 +11,10 @@ import { hasOnlyInlineTags, tidy } from './tidy.ts'
 const LONGEST = 60_000
 /** Detects extreme nesting, which takes quadratic time. */
 const deep = /^(?:[ \t]*(?:>|[-*+]|\d{1,9}[.)])){50}/m
+
+const toTree = gfmFromMarkdown()
+/** The only transform searches the whole tree for addresses. */
+const toTreeWithoutAddresses = toTree.filter(({ transforms }) => !transforms)
 
 /**
  * Parses `text`. Returns undefined if it is too long or too deeply nested.
@@ -22,8 +26,8 @@ export function parseMarkdown(text: string, definitions = '', longest = LONGEST)
     const masked = mask(definitions ? `${text}\n\n${definitions}` : text)
     const tree = fromMarkdown(masked.text, {
       // HTML blocks are shown as source. Turn them off if all tags are formatting tags, or a line such as `<br>` would start one.
-      extensions: [...markdownSyntax, pieceSyntax, hasOnlyInlineTags(text) ? { disable: { null: ['htmlFlow'] } } : {}],
-      mdastExtensions: [gfmFromMarkdown(), piecesToTree(masked.pieces)],
+      extensions: [...syntaxFor(masked.text), pieceSyntax, hasOnlyInlineTags(text) ? { disable: { null: ['htmlFlow'] } } : {}],
+      mdastExtensions: [mayHaveAddress(masked.text) ? toTree : toTreeWithoutAddresses, piecesToTree(masked.pieces)],
     })
     tidy(tree, masked)
     return tree
