@@ -7,6 +7,7 @@ import type { Definition, FootnoteDefinition, Nodes, PhrasingContent, RootConten
 import { toString as textOf } from 'mdast-util-to-string'
 import { attempt } from '../../contract/attempt.ts'
 import { type Block, codeBlock, type Written } from '../../text/markdown-nodes.ts'
+import { withMarksOutside } from './bold-edges.ts'
 import { markCitations } from './citation-marks.ts'
 import { safeHref } from './links.ts'
 import { definitionsIn, parseMarkdown } from './parse.ts'
@@ -122,7 +123,7 @@ function phrasing(nodes: readonly RootContent[], line: Line): PhrasingContent[] 
     if (node.type === 'text' && last?.type === 'text') last.value += node.value
     else done.push(...(isSpan(node) && isSpan(last) ? [text(' '), node] : [node]))
   }
-  return done
+  return withMarksOutside(done)
 }
 
 function lineOf(nodes: readonly RootContent[], place: Line['place'], scope: Scope): PhrasingContent[] {
