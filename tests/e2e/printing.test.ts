@@ -50,3 +50,20 @@ it.each(['chat', 'post'] as const)(
     expect(JSON.parse(printed ?? '')).toEqual({ pictures: 2, hasLastLine: true, fits: true })
   },
 )
+
+it('says that a post waits for its picture, and prints it once that has failed', async () => {
+  const { page } = ada
+  const failure = Promise.withResolvers<void>()
+  await page.route(/\/files\/\d/, (route) => failure.promise.then(() => route.abort()))
+  await page.goto(ada.node.origin + paths.post)
+  await page.locator('[data-unit]').first().waitFor()
+  await page.evaluate(() => {
+    window.print = () => {
+      document.body.dataset['printed'] = String(document.querySelectorAll('[data-pending]').length)
+    }
+  })
+  await page.keyboard.press('Control+p')
+  await page.getByText('Preparing to print').waitFor()
+  failure.resolve()
+  expect(await page.locator('body[data-printed]').getAttribute('data-printed')).toBe('0')
+})

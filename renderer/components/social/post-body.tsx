@@ -1,4 +1,4 @@
-import { type ReactNode, useId } from 'react'
+import { type ReactNode, useId, useState } from 'react'
 import type { PostAttachment, PostContent } from '../../../node-core/contract/social/post.ts'
 import { KitContext } from '../../../node-core/view/kit.ts'
 import { Post } from '../../../node-core/view/post.ts'
@@ -28,13 +28,19 @@ export const filesOf =
 
 function PostFile({ file: { kind, name, alt }, load }: { file: PostAttachment; load: () => Promise<Blob> }) {
   const text = useText()
-  const image = useImage([useId()], kind === 'image' ? load : undefined)
+  const [hasFailed, setFailed] = useState(false)
+  const loadPicture = (): Promise<Blob> =>
+    load().catch((error: unknown) => {
+      setFailed(true)
+      throw error
+    })
+  const image = useImage([useId()], kind === 'image' ? loadPicture : undefined)
   const save = useWrite(async () => downloadBlob(new Blob([await load()], { type: 'application/octet-stream' }), name), {
     reload: false,
   })
   if (image) return <img className="v-picture" src={image} alt={alt || name} />
   return (
-    <div data-pending={kind === 'image' || undefined}>
+    <div data-pending={(kind === 'image' && !hasFailed) || undefined}>
       <Button onClick={() => save.run()}>{text('social.download', { name })}</Button>
       <ErrorNotice error={save.error} />
     </div>

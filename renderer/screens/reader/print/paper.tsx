@@ -1,4 +1,6 @@
 import { type ReactNode, useEffect, useEffectEvent } from 'react'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
 import { OnPaper } from '../../../components/content/on-paper.ts'
 import css from './print-view.module.css'
 
@@ -14,6 +16,19 @@ export const Paper = ({ isReady, children }: { isReady: boolean; children: React
     <OnPaper value>{children}</OnPaper>
   </div>
 )
+
+/** Shown while a printout is prepared. */
+export function PrintNotice({ cancel, children }: { cancel: () => void; children: ReactNode }) {
+  const text = useText()
+  return (
+    <div className={css.notice} role="status">
+      <span>{children}</span>
+      <Button kind="quiet" onClick={cancel}>
+        {text('app.cancel')}
+      </Button>
+    </div>
+  )
+}
 
 /** A chat is printed from a layout of its own, and a post in place. */
 const within = ':is([data-print], [data-printing])'

@@ -4,16 +4,14 @@ import { createPortal } from 'react-dom'
 import { useClient } from '../../../app/client-context.tsx'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { Button } from '../../../components/button.tsx'
 import { errorText } from '../../../components/errors.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import { loadUnits, type Unit, type UnitPath } from '../../../queries/library/units.ts'
 import { useAnnounce } from '../announce.tsx'
 import type { Annotations } from '../use-annotations.ts'
-import { useWhenDrawn } from './paper.tsx'
+import { PrintNotice, useWhenDrawn } from './paper.tsx'
 import { PrintLayout } from './print-layout.tsx'
-import css from './print-view.module.css'
 
 /** Maximum units to print, roughly a thousand pages. */
 const most = 5000
@@ -72,16 +70,9 @@ export function PrintView(props: {
 
   return createPortal(
     <>
-      <div className={css.notice} role="status">
-        <span>
-          {text(how === 'pdf' ? 'reader.pdf.making' : 'reader.printing', {
-            share: units ? shown / Math.max(units.length, 1) : 0,
-          })}
-        </span>
-        <Button kind="quiet" onClick={done}>
-          {text('app.cancel')}
-        </Button>
-      </div>
+      <PrintNotice cancel={done}>
+        {text(how === 'pdf' ? 'reader.pdf.making' : 'reader.printing', { share: units ? shown / Math.max(units.length, 1) : 0 })}
+      </PrintNotice>
       <PrintLayout
         conversation={conversation}
         units={units}

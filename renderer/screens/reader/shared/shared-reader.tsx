@@ -40,6 +40,7 @@ import tools from '../header/toolbar.module.css'
 import { Outline } from '../outline.tsx'
 import { Panel, usePanel } from '../panel.tsx'
 import { ParagraphMenu } from '../paragraph-menu.tsx'
+import { PrintNotice } from '../print/paper.tsx'
 import reader from '../reader.module.css'
 import { FoldLine } from '../transcript/fold-line.tsx'
 import { currentEntryKey, type Position, positionOfEntry } from '../transcript/positions.ts'
@@ -178,7 +179,7 @@ export function SharedReader(props: SharedReaderProps) {
   const marked = found?.pattern ?? (highlight?.chosen ? passage : undefined)
   useSearchedWords(scroller, finding.open ? undefined : marked, found ? undefined : '[data-highlight] > [data-unit]')
 
-  const { hasAllRows, isPrinting, renderAllRows, print } = useAllRows()
+  const { hasAllRows, isPrinting, renderAllRows, print, cancelPrint } = useAllRows()
   function find(): boolean {
     if (isCovered) props.closePane?.()
     return finding.show()
@@ -330,6 +331,7 @@ export function SharedReader(props: SharedReaderProps) {
             {props.footer}
           </div>
         )}
+        {cancelPrint && <PrintNotice cancel={cancelPrint}>{text('reader.printing', { share: 1 })}</PrintNotice>}
         {isCovered && <h1 className="visually-hidden">{title}</h1>}
         {pane && <div className={css.pane}>{pane}</div>}
         {hasOutline && (

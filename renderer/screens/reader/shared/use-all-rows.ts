@@ -8,6 +8,8 @@ interface AllRows {
   renderAllRows(): void
   /** Unlike the browser's own command, it waits for pictures and diagrams. */
   print(): void
+  /** Defined while `print` waits. */
+  readonly cancelPrint: (() => void) | undefined
 }
 
 /** Only the rows near the screen exist, but printing and “Select all” need every one. */
@@ -32,5 +34,6 @@ export function useAllRows(): AllRows {
     isPrinting: reason === 'print' || reason === 'browser-print',
     renderAllRows: () => flushSync(() => setReason('selection')),
     print: () => setReason('print'),
+    cancelPrint: reason === 'print' ? () => setReason(undefined) : undefined,
   }
 }
