@@ -22,6 +22,6 @@ jobs:
       - run: npm run build
       # Each program runs in a network namespace, which needs root.
       - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/system/agent-steps.test.ts
-      # opencode 2 has the same command as opencode 1.
-      - run: npm uninstall --global opencode-ai && npm install --global @opencode/cli
-      - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:soak tests/system/agent-opencode.test.ts
+      # opencode 2 claims the same command as opencode 1, so the tests call it by its second name, `opencode2`.
+      - run: npm install --global --prefix /opt/vivim-tools/opencode-2 @opencode/cli && rm /opt/vivim-tools/opencode-2/bin/opencode
+      - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/system/agent-opencode.test.ts

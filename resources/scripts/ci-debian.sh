@@ -106,6 +106,9 @@ docker_engine() {
 if [ "${1:-}" = agents ]; then
   $as_root env "PATH=$PATH" npm install --global --prefix /opt/vivim-tools/agents \
     @anthropic-ai/claude-code@2.1.358 @openai/codex@0.177.4 @google/gemini-cli@0.72.0 opencode-ai@1.19.5
+  # opencode 2 claims the same command as opencode 1, so the tests call it by its second name, `opencode2`.
+  $as_root env "PATH=$PATH" npm install --global --prefix /opt/vivim-tools/opencode-2 @opencode/cli@2.2.5
+  $as_root rm /opt/vivim-tools/opencode-2/bin/opencode
 fi
 
 missing=''

@@ -92,6 +92,8 @@ export async function agentUser(handle: string): Promise<ProcessNode> {
 interface Place {
   machine: { folder: string }
   cwd?: string
+  /** The command to run, instead of the program's usual one. */
+  executable?: string
   /** A host of a test's internet, with its certificate authorities, instead of an empty namespace. */
   host?: Pick<Host, 'place'>
 }
@@ -104,18 +106,18 @@ function isolated({ machine: { folder }, host }: Place, line: readonly string[])
     ? host.place([...clean, ...authorities, 'BROWSER=true', ...line])
     : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...clean, ...line]
 }
-const pathOf = (program: Program): string => findProgram(commands[program][0]) ?? ''
+const pathOf = ({ executable }: Place, program: Program): string => findProgram(executable ?? executableOf(program)) ?? ''
 
 /** The command line for a program's work that needs no model. */
 export const agentLine = (place: Place, program: Program, ...args: string[]): string[] =>
-  isolated(place, [pathOf(program), ...args])
+  isolated(place, [pathOf(place, program), ...args])
 
 /** Runs a program in the machine's folder or in `cwd`, and returns the requests that the model got. `answer` is the mock model's script. */
 export async function runAgent(place: Place, program: Program, answer: string, ...args: string[]) {
   const { machine, cwd = machine.folder } = place
   const log = join(machine.folder, 'requests.json')
   const model = [process.execPath, join(import.meta.dirname, 'mock-model.child.ts'), log, answer]
-  const [command = '', ...words] = isolated(place, [...model, pathOf(program), ...args])
+  const [command = '', ...words] = isolated(place, [...model, pathOf(place, program), ...args])
   await promisify(execFile)(command, words, { cwd })
   return JSON.parse(await readFile(log, 'utf8'))
 }

@@ -1,11 +1,14 @@
 /** `vivim import --to`, on a machine without a store. */
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
+import { request } from 'node:http'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { warmMachine } from '../../../../tests/kit/nodes/machine.ts'
 import { put, sessionText } from '../../../../tests/kit/nodes/projects.ts'
 import { socialNode } from '../../../../tests/kit/nodes/social-node.ts'
 import { uploaderOn } from '../../../../tests/kit/nodes/uploads.ts'
+import { uploadLimits } from '../../../contract/library/uploads.ts'
 
 const [node, machine] = await Promise.all([socialNode(), warmMachine({ bare: true })])
 afterAll(() => Promise.all([node.close(), machine[Symbol.asyncDispose]()]))
@@ -19,7 +22,7 @@ async function sender() {
       passphraseFile: null,
       ...(input !== undefined && { input }),
     })
-  return { ...uploader, run }
+  return { ...uploader, run, tokenFile }
 }
 
 it('sends a folder of sessions without creating a store', async () => {
@@ -50,6 +53,36 @@ it('sends the session that a hook names, and nothing if there is no transcript',
   expect((await hook(file('hooked.jsonl', sessionText('/work', 'From a hook')))).code).toBe(0)
   expect(await brought()).toMatchObject([{ title: 'From a hook' }])
 })
+
+it('waits while the node is busy, and then sends the session', async () => {
+  const { token, tokenFile, send, brought } = await sender()
+  const unfinished = Array.from({ length: uploadLimits.atOnce }, () => {
+    const upload = request(`${node.url}/api/v1/uploads`, { method: 'POST', headers: { authorization: `Bearer ${token}` } })
+    upload.on('error', () => {}).write('{')
+    return upload
+  })
+  await expect.poll(async () => (await send('')).code, { timeout: 30_000, interval: 500 }).toBe('too-many-requests')
+
+  const session = file('late.jsonl', sessionText('/work', 'Sent later'))
+  const command = machine.start(['import', '--to', node.url, '--token-file', tokenFile, session], { passphraseFile: null })
+  const ended = once(command, 'exit')
+  const [said] = await once(command.stderr ?? command, 'data')
+  expect(String(said)).toContain('The node is busy')
+  for (const upload of unfinished) upload.destroy()
+  expect(await ended).toEqual([0, null])
+  expect(await brought()).toMatchObject([{ title: 'Sent later' }])
+})
+
+it.each(['first', 'second', 'last'] as const)(
+  'keeps a session that curl sends without a name and with a damaged %s line',
+  async (place) => {
+    const { send, brought } = await sender()
+    const lines = sessionText('/work', 'Mostly whole').trim().split('\n')
+    const damaged = lines.toSpliced({ first: 0, second: 1, last: lines.length }[place], 0, '{"type":"assistant","mess')
+    expect(await send(damaged.join('\n'))).toMatchObject({ state: 'imported', format: 'claude-code' })
+    expect(await brought()).toMatchObject([{ title: 'Mostly whole' }])
+  },
+)
 
 it('refuses plain HTTP to another machine before it connects', async () => {
   // This name can never resolve.
