@@ -37,6 +37,7 @@ it.each(['chat', 'post'] as const)(
     await page.locator('[data-unit]').first().waitFor()
     await page.evaluate(() => {
       window.print = () => {
+        dispatchEvent(new Event('beforeprint'))
         const paper = document.querySelector('[data-print], [data-printing]')
         document.body.dataset['printed'] = JSON.stringify({
           pictures: [...paper.querySelectorAll('img')].filter(({ naturalWidth }) => naturalWidth > 0).length,

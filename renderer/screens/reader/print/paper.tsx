@@ -39,7 +39,10 @@ const isLoading = (): boolean =>
 
 /** Makes each formula that is wider than its line smaller, because MathML does not wrap. */
 export function fitFormulas(): void {
-  const widths = [...document.querySelectorAll<HTMLElement>(`${within} :is(.v-display, .v-formula) > span`)].map((formula) => {
+  const formulas = [...document.querySelectorAll<HTMLElement>(`${within} :is(.v-display, .v-formula) > span`)]
+  // A post is fitted again on `beforeprint`, and must be measured at its full size.
+  for (const formula of formulas) formula.style.zoom = ''
+  const widths = formulas.map((formula) => {
     const line = formula.closest('.v-display, p, li, td, th, div')
     const needed = Math.max(formula.getBoundingClientRect().width, line?.matches('.v-display') ? line.scrollWidth : 0)
     return { formula, scale: Math.min(line?.clientWidth ?? needed, PAPER_PIXELS) / needed }
