@@ -37,6 +37,11 @@ export const isReadingToken = ({
   capabilities: readonly Capability[]
 }): boolean => session?.startsWith(API_TOKEN_SESSION) === true && capabilities.includes('read')
 
+/** Whether the caller is such a token or an assistant. It sees which of the texts that it saves become private. */
+export const isTokenOrAssistant = async (
+  call: Pick<CallBase, 'caller' | 'session' | 'capabilities'> & { scope: Scope },
+): Promise<boolean> => isReadingToken(call) || (call.caller === 'local' && (await call.scope()).open !== undefined)
+
 /**
  * Access level, required on every method. `open`: anyone. `session`: a session with the method's capability, or the local
  * socket. `local`: only the owner's local socket.

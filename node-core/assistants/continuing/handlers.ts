@@ -9,7 +9,7 @@ import type { Part } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { HistoryMessage } from '../../contract/library/history.ts'
-import type { Call, Handlers, Input } from '../../contract/method.ts'
+import { type Call, type Handlers, type Input, isTokenOrAssistant } from '../../contract/method.ts'
 import type { Limits } from '../../contract/scope.ts'
 import { everyItem } from '../../library/conversations/index.ts'
 import { editsAmong, titleAsEdited } from '../../library/notes/index.ts'
@@ -24,20 +24,21 @@ type Prepare = (typeof agents)['continuations.prepare']
 
 export function continuingHandlers(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  apiOf: (account: Did, limits: Limits) => ApiCall,
+  apiOf: (account: Did, limits?: Limits) => ApiCall,
 ): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'continuations.find-session' | 'agents.continue'> {
   const { config, clock, random } = context
-  async function prepare(
-    { id, leaf, budget, showSecrets, whole }: Input<Prepare>,
-    { account, capabilities }: Call<Prepare>,
-  ): Promise<Continuation> {
+  async function prepare({ id, leaf, budget, showSecrets, whole }: Input<Prepare>, asking: Call<Prepare>): Promise<Continuation> {
+    const { account, capabilities } = asking
     // It goes to an assistant, so not even the owner can continue what is private.
     const call = apiOf(account, {})
     const get = (conversation: string) => call('conversations.get', { conversation: conversation as ConversationId })
     const found = await get(id).catch(async (error: unknown) => {
       if (!isVivimError(error, 'not-found') || !capabilities.includes(api['feed.save'].capability)) throw error
+      // The owner saves as the owner, because saved searches do not keep private what an assistant saves.
+      await call('feed.thread', { id, limit: 1, stored: true })
+      const saving = (await isTokenOrAssistant(asking)) ? call : apiOf(account)
       // Saving checks the post's `save` permission.
-      return await get((await call('feed.save', { id })).id)
+      return await get((await saving('feed.save', { id })).id)
     })
     const edits = editsAmong(await everyItem((cursor) => call('notes.list', { target: found.id, cursor, limit: 200 })))
     const all = await everyItem((cursor) => call('conversations.messages', { conversation: found.id, leaf, cursor, limit: 200 }))

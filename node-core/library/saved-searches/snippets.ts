@@ -3,7 +3,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { snippets } from '../../contract/api/library/snippets.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import { snippet } from '../../contract/library/snippet.ts'
-import { type Call, type Handlers, isReadingToken } from '../../contract/method.ts'
+import { type Call, type Handlers, isTokenOrAssistant } from '../../contract/method.ts'
 import { conversationIdFor, statesOf } from '../conversations/index.ts'
 import { savedByReaders } from '../projects/index.ts'
 
@@ -15,8 +15,7 @@ export function withExemptSnippets(
 ): Handlers<Snippets> {
   /** Returns the snippet's key. The record goes first, so that the snippet is never seen without it. */
   async function noted(given: string | undefined, call: Call<Snippets[keyof Snippets]>): Promise<string | undefined> {
-    const isAssistant = call.caller === 'local' && (await call.scope()).open !== undefined
-    if (!isAssistant && !isReadingToken(call)) return given
+    if (!(await isTokenOrAssistant(call))) return given
     const key = given ?? toBase32(context.random(16))
     const id = toBase32(conversationIdFor(call.account, snippet.source, `${snippet.beginning}${key}`))
     // The key of someone else's snippet must not exempt that one.

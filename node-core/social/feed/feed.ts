@@ -6,6 +6,7 @@ import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
 import { HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { type Call, isTokenOrAssistant } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
@@ -137,8 +138,10 @@ export function createFeed(
 
   /** For a method that takes the id of a post or of a reply. Error: `not-found` if that post is outside the scope. */
   const ifOpen =
-    <Input extends { id: string }, Output>(handler: (input: Input, call: ScopedCall) => Promise<Output>) =>
-    async (input: Input, call: ScopedCall): Promise<Output> => {
+    <Input extends { id: string }, Output, C extends ScopedCall = ScopedCall>(
+      handler: (input: Input, call: C) => Promise<Output>,
+    ) =>
+    async (input: Input, call: C): Promise<Output> => {
       const closed = await closedPosts(call.scope)
       if (closed.size > 0) {
         const id = (await responses.get(call.account, input.id))?.post.id ?? input.id
@@ -332,11 +335,13 @@ export function createFeed(
       'feed.unlike': ifOpen(toggle('like', false)),
       'feed.reshare': ifOpen(toggle('reshare', true)),
       'feed.unreshare': ifOpen(toggle('reshare', false)),
-      'feed.save': ifOpen(({ id }, { account }) =>
-        exclusive(`save ${account} ${id}`, async () => {
+      'feed.save': ifOpen(({ id }, call: Call<(typeof feed)['feed.save']>) =>
+        exclusive(`save ${call.account} ${id}`, async () => {
+          const { account } = call
           const { post, via } = await posts.require(account, id, 'save')
           if (via?.length) await refreshThread(account, post)
-          return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
+          const current = await posts.require(account, id, 'save')
+          return { id: await savePost(deps, account, current.post, await isTokenOrAssistant(call)) }
         }),
       ),
       'feed.remove-copy': ifOpen(async ({ id }, { account }) => {

@@ -10,7 +10,7 @@ import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import { escapeMarkdown, messagesOf } from '../../contract/social/post-messages.ts'
 import { conversationEvent } from '../../library/conversations/index.ts'
-import { recordOriginals } from '../../library/projects/index.ts'
+import { recordOriginals, savedByReaders } from '../../library/projects/index.ts'
 import { unreachable } from '../people/index.ts'
 import { conversationsIn, noteSavedCopy, shares } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
@@ -42,7 +42,8 @@ async function savedCopy({ context, library }: FeedDeps, account: Did, post: str
   return id && (await library.existing(asOwner(context.accountOf(account)), [id])).has(id) ? id : undefined
 }
 
-export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): Promise<ConversationId> {
+/** `byReader` says that a token or an assistant saves it, which may also have written the post. See `savedByReaders`. */
+export async function savePost(deps: FeedDeps, account: Did, post: StoredPost, byReader: boolean): Promise<ConversationId> {
   const { blobs, writer, clock } = deps.context
   const { sharing, people } = deps
   const existing = await savedCopy(deps, account, post.id)
@@ -88,6 +89,7 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
   // The marker goes first: without its conversation it counts as absent, so a crash cannot cause a second copy.
   await deps.context.records(account).update((batch) => {
     batch.put(savedPosts, post.id, id)
+    if (byReader) batch.put(savedByReaders, id, 'conversation')
     noteSavedCopy(batch, account, id, post, content)
     return traceSavedPost(batch, post.id, id)
   })
