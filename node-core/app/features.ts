@@ -112,7 +112,7 @@ export const features = socialFeatures
     },
   })
   .add('sources', {
-    async create(context, { library: { library, projects, handlers }, capture: { traceLinkCopies }, sharing, dispatch }) {
+    async create(context, { library: { library, projects, handlers }, bulk, capture: { traceLinkCopies }, sharing, dispatch }) {
       const { createSources } = await import('../social/sources/sources.ts')
       return createSources(context, {
         library,
@@ -120,7 +120,7 @@ export const features = socialFeatures
         traceLinkCopies,
         sharing,
         ownerCall: (account) => internalApi(dispatch(), account),
-        earlier: handlers,
+        earlier: { ...handlers, ...bulk.handlers },
       })
     },
   })

@@ -35,6 +35,7 @@ const arrivals = {
 const decisions: Record<string, (conversation: ConversationId) => Promise<unknown>> = {
   'made private': (conversation) => setPrivate(conversation),
   'deleted': remove,
+  'deleted among many': (conversation) => node.call('conversations.delete-many', { conversations: [conversation] }),
   'made private and deleted': (conversation) => setPrivate(conversation).then(() => remove(conversation)),
   async 'moved into a private project'(conversation) {
     const { id: project } = await node.call('projects.create', { name: 'Health' })

@@ -55,13 +55,14 @@ it('refuses to widen, quote or save a share of a saved copy into a wider audienc
   await expect(share({ public: true }, { items: [again] })).rejects.toMatchObject(refused)
 })
 
-it('keeps a continuation within the audience after the conversations that it copies are deleted', async () => {
+it.each(['one by one', 'at once'])('keeps a continuation within the audience after its originals are deleted %s', async (how) => {
   await using world = await startSaved()
   const { bo, copy, share, continued } = world
   const first = await continued(copy, 'First')
   const second = await continued(first, 'Second')
   await expect(share({ public: true }, { items: [second] })).rejects.toMatchObject(refused)
-  for (const conversation of [copy, first]) await bo.call('conversations.delete', { conversation })
+  if (how === 'at once') await bo.call('conversations.delete-many', { conversations: [copy, first] })
+  else for (const conversation of [copy, first]) await bo.call('conversations.delete', { conversation })
   for (const { id } of (await bo.call('projects.questions', {})).items)
     await bo.call('projects.answer', { question: id, private: false, lift: true })
   await expect(share({ public: true }, { items: [second] })).rejects.toMatchObject(refused)

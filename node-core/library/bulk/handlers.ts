@@ -14,9 +14,10 @@ import {
   foldedTag,
   type Library,
   matchingIdsQuery,
-  rowsAt,
   type ScopedAccount,
   scoped,
+  shownAmong,
+  shownAt,
   summaryOf,
   tagsOfMany,
   type VisibleConversation,
@@ -35,11 +36,6 @@ export interface BulkDeps {
 const PER_STEP = 250
 
 export function bulkHandlers({ library, accountOf, append, select, scopeOf, tokensOf }: BulkDeps): Handlers<typeof bulk> {
-  const shownAt = async (account: ScopedAccount, locals: readonly number[]): Promise<VisibleConversation[]> =>
-    (await rowsAt(library.reader, account.id, locals)).flatMap((row) => library.shownOf(account, row) ?? [])
-  const found = async (account: ScopedAccount, ids: readonly ConversationId[]): Promise<VisibleConversation[]> =>
-    shownAt(account, [...(await library.existing(account, ids)).values()])
-
   /** `change` returns those that it changed. */
   async function inSteps(
     account: ScopedAccount,
@@ -48,7 +44,7 @@ export function bulkHandlers({ library, accountOf, append, select, scopeOf, toke
   ) {
     let missing = 0
     const done = await mapInSteps([...new Set(ids)], PER_STEP, async (some) => {
-      const existing = await found(account, some)
+      const existing = await shownAmong(library, account, some)
       missing += some.length - existing.length
       return (await change(existing)).map(({ id, row }) => ({ id, local: row.id }))
     })
@@ -90,7 +86,7 @@ export function bulkHandlers({ library, accountOf, append, select, scopeOf, toke
       const items = await mapInSteps(locals, PER_STEP, async (some) => {
         call.signal.throwIfAborted()
         const kept = []
-        for (const shown of await shownAt(account, some)) {
+        for (const shown of await shownAt(library, account, some)) {
           const { id, row } = shown
           if (folded === false && (await isFolded(account, shown))) continue
           kept.push({ id, archived: row.archived === 1, private: grouping.of(row.id).private, time: row.updated })
@@ -136,7 +132,7 @@ export function bulkHandlers({ library, accountOf, append, select, scopeOf, toke
     async 'conversations.delete-many'({ conversations }, call) {
       const [account, ids] = [scoped(accountOf, call), [...new Set(conversations)]]
       const changed = await mapInSteps(ids, PER_STEP, (some) =>
-        deleteConversations({ library, append }, account, () => found(account, some)),
+        deleteConversations({ library, append }, account, () => shownAmong(library, account, some)),
       )
       return { changed, missing: ids.length - changed.length }
     },

@@ -7,16 +7,25 @@ import { closedCopies, copiesOf } from '../../base/sources/index.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { deleting, Remains } from '../../contract/api/library/deleting.ts'
 import { type ConversationId, type Did, entityPattern } from '../../contract/ids.ts'
-import type { Handlers } from '../../contract/method.ts'
+import type { Call, Handlers } from '../../contract/method.ts'
 import type { OwnerCall } from '../../library/capture/index.ts'
-import { type Library, type ScopedAccount, type ScopedCall, scoped, sourceOf } from '../../library/conversations/index.ts'
+import {
+  type Library,
+  type ScopedAccount,
+  type ScopedCall,
+  scoped,
+  shownAmong,
+  sourceOf,
+  type VisibleConversation,
+} from '../../library/conversations/index.ts'
 import { closeSessionOfDeleted, copyPairs, type Groups, recordOriginals, sessionOfUpload } from '../../library/projects/index.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import { savedCopies } from '../feed/index.ts'
 import { messageRecords } from '../messages/index.ts'
 import { type Sharing, shares, titleOf } from '../sharing/index.ts'
 import { createTracing } from './trace.ts'
 
-type Delete = Pick<Api, 'conversations.delete'>
+type Delete = Pick<Api, 'conversations.delete' | 'conversations.delete-many'>
 interface SourcesDeps {
   library: Library
   groupsOf(account: number): Promise<Groups>
@@ -25,6 +34,8 @@ interface SourcesDeps {
   sharing: Pick<Sharing, 'keepSavedAudiences'>
   earlier: Handlers<Delete>
 }
+
+const ROWS_PER_STEP = 250
 
 export function createSources(
   context: ContextWith<'clock' | 'records' | 'scheduler' | 'storage'>,
@@ -56,6 +67,22 @@ export function createSources(
     return found
   }
 
+  /** Only the conversation knows which snippets it saved, which session it is and whose text it copies. Deleting erases that. */
+  async function recordBeforeDeleting(call: Call<Delete[keyof Delete]>, { id, head, row }: VisibleConversation): Promise<void> {
+    const saved = head.registers.origins?.[0]?.saved?.filter((snippet) => entityPattern.test(snippet)) ?? []
+    const session = sessionOfUpload(call.account, sourceOf(row), head.key)
+    if (saved.length > 0 || session)
+      await withAllowance('protective', () =>
+        records(call.account).update(async (batch) => {
+          for (const snippet of saved) await recordOriginals(batch, snippet, [id])
+          if (session) await closeSessionOfDeleted(batch, session, id)
+        }),
+      )
+    const copies = await savedCopies(records(call.account))
+    const isCopy = Boolean(head.registers.origins?.[0]?.originals?.length)
+    if (copies.some(({ conversation }) => isCopy || conversation === id)) await deps.sharing.keepSavedAudiences(call, id)
+  }
+
   return {
     tasks: [createTracing(context, deps)],
     handlers: {
@@ -74,22 +101,16 @@ export function createSources(
         }
       },
       async 'conversations.delete'(input, call) {
-        // Only a session knows which snippets it saved, so that must be recorded before the session is erased.
-        const { head, row } = await library.find(scoped(accountOf, call), input.conversation)
-        const saved = head.registers.origins?.[0]?.saved?.filter((id) => entityPattern.test(id)) ?? []
-        const session = sessionOfUpload(call.account, sourceOf(row), head.key)
-        if (saved.length > 0 || session)
-          await withAllowance('protective', () =>
-            records(call.account).update(async (batch) => {
-              for (const snippet of saved) await recordOriginals(batch, snippet, [input.conversation])
-              if (session) await closeSessionOfDeleted(batch, session, input.conversation)
-            }),
-          )
-        const copies = await savedCopies(records(call.account))
-        const isCopy = Boolean(head.registers.origins?.[0]?.originals?.length)
-        if (copies.some(({ conversation }) => isCopy || conversation === input.conversation))
-          await deps.sharing.keepSavedAudiences(call, input.conversation)
+        await recordBeforeDeleting(call, await library.find(scoped(accountOf, call), input.conversation))
         return await earlier['conversations.delete'](input, call)
+      },
+      async 'conversations.delete-many'(input, call) {
+        const account = scoped(accountOf, call)
+        await mapInSteps(input.conversations, ROWS_PER_STEP, async (some) => {
+          for (const shown of await shownAmong(library, account, some)) await recordBeforeDeleting(call, shown)
+          return []
+        })
+        return await earlier['conversations.delete-many'](input, call)
       },
     },
   }
