@@ -16,7 +16,7 @@ import {
   reindexMigration,
   releasedReplayMigration,
 } from '../library/conversations/projection/upgrade.ts'
-import { totalsMigration } from '../library/conversations/store/tables.ts'
+import { organizingMigration, totalsMigration } from '../library/conversations/store/tables.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
 import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
@@ -66,6 +66,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       27: [reindexMigration, allOutdatedMigration],
       28: omittedRecordsMigration,
       29: [reindexMigration, clineOutdatedMigration, totalsMigration],
+      30: organizingMigration,
     },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),

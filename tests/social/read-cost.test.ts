@@ -91,6 +91,22 @@ describe('an imported library', () => {
     expect(plans).not.toMatch(/USING INDEX \w*conversation/)
   })
 
+  it('counts months without sorting their chats', async () => {
+    const plans = await plansFor(() => ada.call('library.months', { timeZone: 'Asia/Tokyo' }), /updated <> 0/)
+    expect(new Set(plans.match(/INDEX \w+|TEMP B-TREE/g))).toEqual(new Set(['INDEX conversation_dated']))
+  })
+
+  it('finds what a deletion erases by its conversation alone', async () => {
+    const { id } = await ada.call('library.capture', { text: 'Short-lived' })
+    const plans = await plansFor(() => ada.call('conversations.delete', { conversation: id }), /^SELECT k\.digest/)
+    expect(plans).toMatch(/contribution USING PRIMARY KEY \(account=\? AND conversation=\?\)/)
+    expect(plans).not.toContain('SCAN k')
+    const [{ detail }] = await ada.context.reader.all(
+      'EXPLAIN QUERY PLAN SELECT added FROM import_item WHERE account = 1 AND conversation = 1',
+    )
+    expect(detail).toContain('account=? AND conversation=?')
+  })
+
   it('lists the chats of some sources without sorting them all', async () => {
     const plans = await plansFor(() => ada.call('conversations.list', { source: ['claude', 'chatgpt'] }), /^SELECT c\.\*/)
     expect(plans).toContain('conversation_updated')

@@ -1,4 +1,4 @@
-/** Counts conversations by month and assistant, from the list's index alone. */
+/** Counts conversations by month and assistant, from indexes alone. */
 import type { libraryOverview } from '../../contract/api/library/overview.ts'
 import { sources } from '../../contract/content.ts'
 import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
@@ -10,8 +10,11 @@ import { states } from '../conversations/index.ts'
 export type Months = Output<(typeof libraryOverview)['library.months']>
 
 const listed = `FROM conversation WHERE account = ? AND state = ${states.shown} AND document = 0`
-const selectNext = `SELECT min(updated) AS time ${listed} AND updated >= ?`
-const selectCounts = `SELECT source, count(*) AS count ${listed} AND updated >= ? AND updated < ? GROUP BY source ORDER BY source`
+/** An unknown date is stored as 0. The index `conversation_dated` applies only to a query that repeats its condition. */
+const dated = `${listed} AND updated <> 0`
+const selectSource = `SELECT min(source) AS value ${dated} AND source > ?`
+const selectNext = `SELECT min(updated) AS value ${dated} AND source = ? AND updated >= ?`
+const selectCount = `SELECT count(*) AS value ${dated} AND source = ? AND updated >= ? AND updated < ?`
 /** A later date is a fault of the export. */
 const LATEST = Date.UTC(2200, 0)
 
@@ -33,17 +36,25 @@ function endOf(month: string, monthAt: (time: number) => string): number {
 
 export async function countMonths(reader: Reader, account: number, timeZone: string): Promise<Months> {
   const monthAt = monthsIn(timeZone)
+  const numberOf = async (sql: string, ...parameters: number[]): Promise<number | undefined> =>
+    (await reader.get<{ value: number | null }>(sql, [account, ...parameters]))?.value ?? undefined
+  const ends = new Map<string, number>()
   const items: Months['items'] = []
-  // An unknown date is stored as 0.
-  for (let from = 1; ;) {
-    const time = (await reader.get<{ time: number | null }>(selectNext, [account, from]))?.time
-    if (!time || time >= LATEST) break
-    const month = monthAt(time)
-    from = Math.max(time + 1, endOf(month, monthAt))
-    for (const { source, count } of await reader.all<{ source: number; count: number }>(selectCounts, [account, time, from]))
-      items.push({ month, source: sources[source] ?? 'vivim', count })
-  }
+  for (let source = await numberOf(selectSource, -1); source !== undefined; source = await numberOf(selectSource, source))
+    for (let from = 1; ;) {
+      const time = await numberOf(selectNext, source, from)
+      if (!time || time >= LATEST) break
+      const month = monthAt(time)
+      const end = ends.get(month) ?? endOf(month, monthAt)
+      ends.set(month, end)
+      from = Math.max(time + 1, end)
+      items.push({ month, source: sources[source] ?? 'vivim', count: (await numberOf(selectCount, source, time, from)) ?? 0 })
+    }
   const undated = async (condition: string, time: number): Promise<number> =>
-    (await reader.get<{ count: number }>(`SELECT count(*) AS count ${listed} AND ${condition}`, [account, time]))?.count ?? 0
-  return { items, next: null, undated: (await undated('updated < ?', 1)) + (await undated('updated >= ?', LATEST)) }
+    (await numberOf(`SELECT count(*) AS value ${listed} AND ${condition}`, time)) ?? 0
+  return {
+    items: items.sort((a, b) => a.month.localeCompare(b.month)),
+    next: null,
+    undated: (await undated('updated < ?', 1)) + (await undated('updated >= ?', LATEST)),
+  }
 }

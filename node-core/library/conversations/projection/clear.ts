@@ -59,11 +59,13 @@ export const markAllLeftover = (tx: Transaction, account: number, local: number)
     payloadParameters(account, local),
   )
 
-/** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link payloadParameters}. */
-const payloadOf = `FROM (${['contribution', 'said_chunk', 'tagging']
+/**
+ * SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link payloadParameters}. With a plain `UNION`, SQLite
+ * would read all of the account's contributions in the order of their chunks, unless it has current statistics.
+ */
+const payloadOf = `FROM chunk k WHERE k.id IN (${['contribution', 'said_chunk', 'tagging']
   .map((table) => `SELECT chunk FROM ${table} WHERE account = ? AND conversation = ?`)
-  .join(' UNION ')}) o JOIN chunk k ON k.account = ? AND k.id = o.chunk 
-  WHERE (k.sealed IS NOT NULL OR ${isListedChunk('k.id')})`
+  .join(' UNION ALL ')}) AND k.account = ? AND (k.sealed IS NOT NULL OR ${isListedChunk('k.id')})`
 const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local, account, account]
 
 /** Digests of all stored chunks of a conversation. */
