@@ -102,7 +102,8 @@ const hasTags = (head: Head, { tags = [] }: Query): boolean =>
 
 async function hitsIn({ head, textsWith }: SearchedConversation, query: Query, input: SearchInput): Promise<Ranked[]> {
   const { kind, role, perConversation } = input
-  const wants = (one: 'message' | 'title' | 'note') => (kind ? kind.includes(one) : !role || one === 'message')
+  const wants = (one: 'message' | 'title' | 'note') =>
+    (!query.inTitle || one === 'title') && (kind ? kind.includes(one) : !role || one === 'message')
   const conversation = { id: head.id, title: head.title, source: head.source }
   if (query.required.length === 0) {
     const title = { passage: titlePassage(head), marks: [] }
@@ -153,7 +154,7 @@ export function createOfflineSearch(held: OfflineCache, searchSocial: (input: Se
       // Standalone notes cannot match conversation filters.
       const isFiltered =
         Object.values(filters).some((value) => value !== undefined) || query.tags?.some(({ excluded }) => !excluded)
-      if (!isFiltered && (kind ? kind.includes('note') : !role))
+      if (!isFiltered && !query.inTitle && (kind ? kind.includes('note') : !role))
         hits.push(...byPassage(((await held.part(standaloneKey, 'notes')) ?? []).map(notePassage), query, null))
     }
     const newest = (a: Ranked, b: Ranked) => (b.time ?? 0) - (a.time ?? 0)

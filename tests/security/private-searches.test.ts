@@ -1,8 +1,9 @@
 /** A saved search keeps chats private from their first moment, and a token can neither read it nor find out its words. */
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { ignoreErrors } from '../../node-core/contract/errors.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { chat, exportOfChats, importChats, startImport } from '../kit/exports/subjects.ts'
-import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { answerOf, tokenCaller } from '../kit/nodes/token-calls.ts'
 
 const titlesIn = ({ items }: { items: { title: string | null }[] }) => items.map(({ title }) => title).sort()
@@ -11,7 +12,7 @@ const readable = async (node: SocialNode) =>
 const closed = async (node: SocialNode) => titlesIn(await node.call('conversations.list', { private: true }))
 
 async function withRule() {
-  const node = forTest(await socialNode())
+  const node = forTest(await socialNode({ handle: 'ada' }))
   await importChats(node, [chat('Old', 'About my therapy'), chat('Open', 'About bread')])
   const ids = Object.fromEntries((await node.call('conversations.list', {})).items.map(({ title, id }) => [title, id]))
   const { id } = await node.call('saved-searches.save', { name: 'Health', q: 'therapy', keepsPrivate: true })
@@ -70,6 +71,40 @@ it('does not react to a token’s snippet, import, tag, note or title', async ()
   await answerOf(node, 'conversations.edit', { conversation: ids.Open, title: 'therapy' })
   await node.node.idle()
   expect(await readable(node)).toEqual(['Imported', 'Snippet', 'therapy'])
+})
+
+describe.each(['feed.save', 'continuations.prepare'])('a matching post that is saved with %s', (method) => {
+  async function saved(save: (node: SocialNode, id: string) => Promise<unknown>) {
+    const { node } = await withRule()
+    const { id } = await node.call('shares.create', { comment: 'therapy', policy: { public: true } })
+    await settled(node)
+    await save(node, id)
+    await node.node.idle()
+    return [await readable(node), await closed(node)].map((titles) => titles.length)
+  }
+  it('stays open if a token saves it', async () => {
+    expect(await saved((node, id) => answerOf(node, method, { id }))).toEqual([2, 1])
+  })
+  it('becomes private if the owner saves it', async () => {
+    expect(await saved((node, id) => node.call(method as 'feed.save', { id }).catch(ignoreErrors('not-found')))).toEqual([1, 2])
+  })
+})
+
+it('does not react to a token’s edit of a message', async () => {
+  const { node, ids } = await withRule()
+  const [{ id: message }] = (await node.call('conversations.messages', { conversation: ids.Open })).items
+  expect((await answerOf(node, 'units.edit', { unit: `${message}-0`, text: 'therapy' })).code).toBeUndefined()
+  await node.node.idle()
+  expect(await readable(node)).toEqual(['Open'])
+})
+
+it('does not react to a token’s title or tag if it searches titles', async () => {
+  const { node, ids } = await withRule()
+  await node.call('saved-searches.save', { name: 'Money', q: 'in:title debts', keepsPrivate: true })
+  await answerOf(node, 'tags.add', { target: ids.Open, tag: 'debts' })
+  await answerOf(node, 'conversations.edit', { conversation: ids.Open, title: 'debts' })
+  await importChats(node, [chat('My debts', 'Help'), chat('Loans', 'About debts')])
+  expect(await readable(node)).toEqual(['Loans', 'debts'])
 })
 
 it('closes what a token saved that cannot read', async () => {

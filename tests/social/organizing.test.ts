@@ -31,6 +31,30 @@ describe('selecting', () => {
     expect(await select({ q: 'march OR warden' })).toEqual(['B', 'D'])
   })
 
+  it('reads only titles and tags after in:title', async () => {
+    const { call, ids, select } = await libraryOf([chat('Roses', 'Pruning'), chat('Beds', 'My roses'), chat('Pots', 'Clay')])
+    await call('tags.add', { target: ids.Pots, tag: 'tulips' })
+    const q = 'in:title rose OR tulips'
+    const { items } = await call('search.find', { q, perConversation: true })
+    expect([await select({ q }), items.map((hit) => hit.conversation?.title).sort()]).toEqual([
+      ['Pots', 'Roses'],
+      ['Pots', 'Roses'],
+    ])
+    expect(await select({ q, kind: ['message'] })).toEqual([])
+  })
+
+  it('finds a title that comes from the first prompt, until the user names the chat', async () => {
+    const { call, select } = await libraryOf([chat('New chat', 'How do I prune old roses?')])
+    const [{ id }] = (await call('conversations.select', { q: 'in:title roses' })).items
+    await call('conversations.edit', { conversation: id, title: 'Pruning' })
+    expect(await select({ q: 'in:title roses' })).toEqual([])
+  })
+
+  it('refuses file: and commit:', async () => {
+    const { select } = await libraryOf(few)
+    for (const q of ['file:a.ts', 'commit:1a2b3c4']) await expect(select({ q })).rejects.toThrow('cannot be selected')
+  })
+
   it('filters by the number of questions, also after a chat has grown', async () => {
     const { node, select, call } = await libraryOf(few)
     expect(await select({ minQuestions: 1, maxQuestions: 1 })).toEqual(['A', 'D'])
@@ -107,6 +131,13 @@ describe('the overview', () => {
       const topics = (await select({ q })).map((title) => title?.split(' ')[0])
       expect([count, topics]).toEqual([10, Array(10).fill(name.split(',')[0]?.toLowerCase())])
     }
+  })
+
+  it('leaves out of a subject a word that a search would also find in other titles', async () => {
+    const others = Array.from({ length: 20 }, (_, n) => chat(`MarathonTrader${'s'.repeat(n)}`, 'Hello there'))
+    const { call } = await libraryOf([...chatsOnSubjects, ...others])
+    const { items } = await call('library.subjects', { wait: true })
+    expect(items.map(({ q }) => q).sort()).toEqual(['in:title sourdough', 'in:title telescope', 'in:title tenancy'])
   })
 
   it('shows no word of deleted chats, even before the subjects are found again', async () => {

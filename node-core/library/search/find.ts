@@ -181,7 +181,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       limit: (skipped ?? 0) + limit,
       order: order === 'newest' ? 'newest' : 'best',
       conversation: await conversationFilter(texts, account, { ...others, model }, typed, open),
-      ...documentFilter(filters),
+      ...documentFilter(filters, typed),
       ...(withoutSecrets && { read: readerFor(account, signal) }),
     }
     const query = await index.withStemForms(typed, language)
@@ -217,9 +217,14 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
 }
 
 /** The filters that the index applies to single documents. */
-export function documentFilter({ kind, role, model, from, to }: Pick<FindInput, 'kind' | 'role' | 'model' | 'from' | 'to'>) {
+export function documentFilter(
+  { kind, role, model, from, to }: Pick<FindInput, 'kind' | 'role' | 'model' | 'from' | 'to'>,
+  { inTitle }: Query,
+) {
+  const wanted = wantedRoles(kind, role)
+  const titles = new Set<number>([documentRoles.title])
   return {
-    roles: wantedRoles(kind, role),
+    roles: inTitle ? (wanted?.intersection(titles) ?? titles) : wanted,
     models: model && new Set(model),
     from: from && Math.ceil(from / 1000),
     to: to && Math.ceil(to / 1000),

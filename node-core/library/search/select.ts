@@ -17,7 +17,7 @@ export function createSelect({ indexOf, texts }: Pick<FindDeps, 'indexOf' | 'tex
     const typed = parseQuery(q, { forms: true })
     const query = await index.withStemForms(typed, languageOf(typed, await index.language()))
     const conversation = await conversationFilter(texts, account, filters, typed, undefined)
-    const options = { ...documentFilter(input), conversation, limit: 0 }
+    const options = { ...documentFilter(input, typed), conversation, limit: 0 }
     const stored = { query, options, tagged: withoutTags ? [] : await tagHits(texts, account, query, options) }
     const isByTitle = options.roles?.size === 1 && options.roles.has(documentRoles.title)
     const asked = isByTitle ? await withDerivedTitles(texts, account, stored) : stored

@@ -47,7 +47,7 @@ const commonFields = new Set([
   'withoutSecrets',
 ])
 export const hasLibraryFilter = (input: Input<Find>): boolean =>
-  /(^|\s)tag:\S/i.test(input.q) ||
+  /(^|\s)(tag:\S|in:title\b)/i.test(input.q) ||
   Object.entries(input).some(([field, value]) => value !== undefined && !commonFields.has(field)) ||
   input.private === true
 

@@ -1,4 +1,4 @@
-/** Query parser for required words, "phrases", `prefix*`, `-excluded`, `OR` and `tag:`. Malformed syntax is treated as plain words. */
+/** Query parser for required words, "phrases", `prefix*`, `-excluded`, `OR`, `tag:` and `in:title`. Malformed syntax is treated as plain words. */
 
 import { classOf, ideograph, lookUp } from './fold.ts'
 import { formsOf } from './spellings.ts'
@@ -33,6 +33,8 @@ export interface Query {
   excluded: Clause[]
   /** Each entry requires one of its tags or, if `excluded`, none of them. */
   tags?: { names: string[]; excluded: boolean }[]
+  /** Whether only conversations' titles and tags are searched. */
+  inTitle?: true
   /** The words as they stand in the query. A document that has them in the same places ranks higher among nearest matches. */
   sequence?: { term: string; offset: number }[]
 }
@@ -40,6 +42,7 @@ export interface Query {
 /** Longer queries are truncated. */
 const textLimit = 2000
 export const MAX_CLAUSES = 32
+export const IN_TITLE = 'in:title'
 const tokenizer = new Tokenizer()
 const quotes = '"“”„«»'
 const piecePattern = new RegExp(`(-?)(tag:)?(?:[${quotes}]([^${quotes}]*)([${quotes}]?)|([^\\s${quotes}]+))`, 'giu')
@@ -55,17 +58,21 @@ interface QueryOptions {
 export function parseQuery(text: string, { lastIsPrefix = false, forms = false }: QueryOptions = {}): Query {
   const query: Query = { required: [], excluded: [] }
   const asked = text.slice(0, textLimit)
-  const pieces = [...asked.matchAll(piecePattern)].flatMap(
+  const { limits, others = [] } = Object.groupBy(asked.matchAll(piecePattern), ([whole]) =>
+    whole.toLowerCase() === IN_TITLE ? 'limits' : 'others',
+  )
+  if (limits) query.inTitle = true
+  const pieces = others.flatMap(
     (match) => readPiece(match, lastIsPrefix && match.index + match[0].length === text.length, forms) ?? [],
   )
   const seen = new Set<string>()
   for (const group of groupAlternatives(pieces)) {
-    const [first, ...others] = group
+    const [first, ...alternatives] = group
     const key = JSON.stringify(group)
     if (!first || seen.has(key) || seen.size >= MAX_CLAUSES) continue
     seen.add(key)
     const { clause, excluded } = first
-    const or = others.flatMap((other) => other.clause ?? [])
+    const or = alternatives.flatMap((other) => other.clause ?? [])
     if (clause) query[excluded ? 'excluded' : 'required'].push(or.length > 0 ? { ...clause, or } : clause)
     else query.tags = [...(query.tags ?? []), { names: group.flatMap(({ tag }) => tag ?? []), excluded }]
   }

@@ -75,9 +75,10 @@ export default function Search() {
     [filters, now],
   )
   const inLibrary = scope === 'all' || scope === 'library'
-  // Filters and tags describe conversations, so they limit a search of everything to the library.
+  // Filters, tags and `in:title` describe conversations, so they limit a search of everything to the library.
   const inSocial =
-    !/(^|\s)-?tag:\S/i.test(asked) && (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0 && !name))
+    !/(^|\s)(-?tag:\S|in:title\b)/i.test(asked) &&
+    (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0 && !name))
   const ofLibrary = {
     q: inLibrary ? asked : '',
     order,

@@ -60,6 +60,6 @@ const topics = {
 export const chatsOnSubjects: Chat[] = Object.entries(topics).flatMap(([topic, words]) =>
   Array.from({ length: 10 }, (_, n) => {
     const some = words.split(' ').toSpliced(n % 6, 1)
-    return chat(`${topic} ${n}`, `A chat about my day: the ${topic}, and its ${some.join(', ')}.`)
+    return chat(`${topic} ${n}`, `A chat about my day: ${`the ${topic}, `.repeat(4)}and its ${some.join(', ')}.`)
   }),
 )

@@ -134,7 +134,7 @@ export const search = defineMethods({
         .max(MAX_PASTED)
         .overwrite(shortenedQuery)
         .describe(
-          'Words (all must match), "phrases", prefixes*, -exclusions, OR, tag:name, file:path and commit:hash. Of more than 1,000 characters, the first and last words are searched.',
+          'Words (all must match), "phrases", prefixes*, -exclusions, OR, in:title, tag:name, file:path and commit:hash. Of more than 1,000 characters, the first and last words are searched.',
         ),
       in: z
         .enum(searchScopes)

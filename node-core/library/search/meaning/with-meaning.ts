@@ -18,8 +18,8 @@ interface MeaningDeps {
 }
 
 const tags = /(?<=^|\s)-?tag:(?:["“„«][^"“”„«»]*["”“»]?|\S+)/gi
-/** A phrase, an exclusion, a prefix, `OR`, `file:` or `commit:`. */
-const operator = /["“”„«»]|(?:^|\s)(?:-[^\s-]|OR\s|(?:file|commit):\S)|\*(?:\s|$)/
+/** A phrase, an exclusion, a prefix, `OR`, `in:title`, `file:` or `commit:`. */
+const operator = /["“”„«»]|(?:^|\s)(?:-[^\s-]|OR\s|in:title\b|(?:file|commit):\S)|\*(?:\s|$)/
 /** A vector stands for a whole conversation or post, and has no date order. */
 const isPrecise = ({ kind, role, conversation, order, in: scope }: Asked): boolean =>
   Boolean(kind ?? role ?? conversation) || order === 'newest' || scope === 'messages' || scope === 'people'

@@ -1,12 +1,12 @@
 /** Finds the subjects of a library without a model. A subject is a name and a search, so it needs no storage and grants nothing. */
 import { setImmediate } from 'node:timers/promises'
 import { documentRoles } from '../../../ports/documents.ts'
+import { IN_TITLE } from '../../../text/search/query.ts'
 import type { FindDeps } from '../find.ts'
 import { talk } from '../related/related.ts'
 import { createSelect } from '../select.ts'
 import { languageOf } from '../text/languages.ts'
-import { clustersOf, type Sample } from './cluster.ts'
-import { describe, MIN_MEMBERS } from './describe.ts'
+import { type Cluster, clustersOf, MIN_MEMBERS, type Sample } from './cluster.ts'
 import { createVocabulary, type Vocabulary } from './words.ts'
 
 export interface FoundSubject {
@@ -16,8 +16,9 @@ export interface FoundSubject {
 /** `account` and `conversations` are local ids. Only those conversations are read. */
 export type FindSubjects = (account: number, conversations: number[], signal: AbortSignal) => Promise<FoundSubject[]>
 
-const MAX_SUBJECTS = 24
+const MAX_SUBJECTS = 30
 const MAX_CLUSTERS = 48
+const MIN_PRECISION = 0.6
 /** The start of a conversation says what it is about. */
 const READ = { messages: 6, characters: 2000 }
 const CONVERSATIONS_PER_STEP = 20
@@ -58,24 +59,29 @@ export function createFindSubjects(deps: Pick<FindDeps, 'indexOf' | 'texts'>): F
     const vocabulary = await createVocabulary(language)
     const wordOf = (stem: string): string => searched(vocabulary.spelling(stem))
     const positions = new Map(ids.map((id, at) => [id, at]))
-    const having = new Map<string, Set<number>>()
-    const subjects: (FoundSubject & { found: ReadonlySet<number> })[] = []
+    /** A search takes more than the stem: “auto” also finds “AutoTrader”. A word that finds too much else is left out. */
+    async function searchFor({ stems, names, members }: Cluster): Promise<string | undefined> {
+      const words: string[] = []
+      const found = new Set<number>()
+      for (const stem of new Set([...stems, ...names])) {
+        const hits = await select(account, { q: `${IN_TITLE} ${wordOf(stem)}` }, signal)
+        const sampled = new Set(hits.flatMap((id) => positions.get(id) ?? []))
+        const inside = sampled.intersection(members)
+        if (inside.size < MIN_PRECISION * sampled.size || inside.isSubsetOf(found)) continue
+        words.push(wordOf(stem))
+        for (const at of inside) found.add(at)
+      }
+      return found.size >= Math.max(MIN_MEMBERS, members.size / 2) ? `${IN_TITLE} ${words.join(' OR ')}` : undefined
+    }
+    const subjects: (FoundSubject & { clarity: number })[] = []
     for (const cluster of clustersOf(await read(account, ids, vocabulary, signal)).take(MAX_CLUSTERS)) {
       await setImmediate(undefined, { signal })
-      for (const stem of cluster.stems.filter((one) => !having.has(one))) {
-        const found = await select(account, { q: wordOf(stem) }, signal)
-        having.set(stem, new Set(found.flatMap((id) => positions.get(id) ?? [])))
-      }
-      const { groups, found, names = [] } = describe(cluster, having) ?? {}
-      if (
-        !groups ||
-        !found ||
-        subjects.some((earlier) => found.difference(earlier.found).size < Math.max(MIN_MEMBERS, found.size / 2))
-      )
-        continue
-      const q = groups.map((group) => group.map(wordOf).join(' OR ')).join(' ')
-      if (subjects.push({ name: nameOf(names, vocabulary), q, found }) === MAX_SUBJECTS) break
+      const q = await searchFor(cluster)
+      if (q) subjects.push({ name: nameOf(cluster.names, vocabulary), q, clarity: cluster.clarity })
     }
-    return subjects.map(({ name, q }) => ({ name, q }))
+    return subjects
+      .sort((a, b) => b.clarity - a.clarity)
+      .slice(0, MAX_SUBJECTS)
+      .map(({ name, q }) => ({ name, q }))
   }
 }

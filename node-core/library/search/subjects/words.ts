@@ -17,7 +17,9 @@ const runs = /\p{Script=Hangul}+|[[\p{L}\p{M}]--\p{Script=Hangul}]+/gv
 const isName = /^(?:.{3,30}|[\p{Lu}\p{Lo}]{2})$/u
 /** Korean attaches its particles to the noun, and its verbs have endings of their own. */
 const korean = {
-  particle: /(?<=\p{Script=Hangul}{2})(?:에서는?|으로|에는|[의와과을를은는이가에로도])$/u,
+  /** After a word in another script. */
+  loneParticle: /^(?:에서는?|으로|에는|[와과]의)$/u,
+  particle: /(?<=\p{Script=Hangul}{2})(?:에서는?|으로|에는|[와과]의|[의와과을를은는이가에로도])$/u,
   verb: /(?<=\p{Script=Hangul})(?:[다요죠까면며고게한할된될는은을를]|해|[해어아]서|해줘|하여|하기|적인?)$/u,
 }
 
@@ -45,7 +47,7 @@ export async function createVocabulary(language: Language): Promise<Vocabulary> 
     const spelling = written.replace(korean.particle, '')
     const term = folded(spelling)
     const isFrequent = isStopWord(term, language) || (frequent.has(term) && spelling !== 'AI')
-    if (isFrequent || !isName.test(spelling) || korean.verb.test(spelling)) return undefined
+    if (isFrequent || !isName.test(spelling) || korean.verb.test(spelling) || korean.loneParticle.test(spelling)) return undefined
     return { stem: languageOfTerm(term, language)?.stem(term) ?? term, spelling, count: 0 }
   }
   function stemOf(written: string): string | [] {
