@@ -5,6 +5,7 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'path: must be absolute.': 'reason.path',
   'The post already has this part, or you left it out of the post.': 'updates.part.known',
   'A conversation of this post was deleted. You can only hide more of the post.': 'updates.deleted',
+  'A search with file: or commit: cannot be selected as a whole.': 'organize.select-by-hand',
   'paths: must be absolute.': 'reason.path',
   'folder: must be an absolute path.': 'reason.path',
   'path: its folder does not exist.': 'reason.no-folder',

@@ -68,3 +68,18 @@ it('opens a saved search with its filters by its address', async () => {
   await done()
   expect((await node.call('saved-searches.list', {})).items).toEqual([])
 })
+
+it('archives only a project’s chats after Select all on its page', async () => {
+  const { node, count } = await library()
+  const { id: project } = await node.call('projects.create', { name: 'Baking' })
+  const { items } = await node.call('conversations.select', { q: 'sourdough' })
+  await node.call('projects.move', { conversations: items.map(({ id }) => id), project })
+  await openApp(node, `/projects/${project}`)
+  const page = await screen.findByRole('main')
+  await press('Select', page)
+  await press('Select all')
+  await shows('10 selected')
+  await press('Archive')
+  await shows('Archived 10 conversations.')
+  expect([await count({ archived: true }), await count({ archived: true, project: [project] })]).toEqual([10, 10])
+})

@@ -1,4 +1,4 @@
-/** The warnings about friends and own computers that run a release before 0.9.0. */
+/** The warnings about friends and own computers that run an earlier release. */
 import { expect, it } from 'vitest'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { followNode } from '../kit/nodes/paired-nodes.ts'
@@ -43,3 +43,20 @@ it.for(cases.flatMap((one) => [[...one, 'released'] as const, [...one, 'current'
     expect(await isWarned(caller === 'released' ? host : calling)).toBe(isOutdated)
   },
 )
+
+it('lists an own computer on the release as a problem while a search keeps chats private', async (context) => {
+  await requires(context, 'release')
+  await using ada = await userOn(await newMachine(), 'ada')
+  const machine = await releasedMachine()
+  await followNode(machine, ada.machine, ada.origin)
+  await using laptop = await userOn(machine, 'ada')
+  const ignoring = async () =>
+    (await ada.call('problems.list', { all: true })).items.filter(({ kind }) => kind === 'private-search-ignored')
+  const { id: search } = await ada.call('saved-searches.save', { name: 'Health', q: 'therapy', keepsPrivate: true })
+  await expect.poll(ignoring).toHaveLength(1)
+  // The ordinary Private record reaches it.
+  const { id } = await laptop.call('library.capture', { text: 'therapy on Monday' })
+  await expect.poll(async () => (await laptop.call('conversations.list', { private: true })).items).toMatchObject([{ id }])
+  await ada.call('saved-searches.delete', { search })
+  expect(await ignoring()).toEqual([])
+})

@@ -34,7 +34,7 @@ export function PastImports() {
 }
 
 function PastImport({
-  run: { id, name, state, format, started, conversations, watched, unreadable, error },
+  run: { id, name, state, format, started, conversations, deleted = 0, watched, unreadable, error },
 }: {
   run: ImportRun
 }) {
@@ -44,7 +44,8 @@ function PastImport({
     formatName(format, text),
     intl.formatDate(started, { dateStyle: 'medium' }),
     // Failed imports store nothing.
-    state !== 'failed' && text('imports.count', { conversations }),
+    state !== 'failed' && (conversations > 0 || deleted === 0) && text('imports.count', { conversations }),
+    deleted > 0 && text('library.deleted.left-out', { count: deleted }),
     watched && text(format === 'capture' ? 'imports.automatic' : 'imports.watched'),
   ]
   return (

@@ -55,7 +55,9 @@ const list = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const page = await node.call('saved-searches.list', {}, signal)
-    terminal.report(page, page.items.map(lineOf).join('\n') || 'No saved searches. “vivim saved add NAME WORDS” saves one.')
+    if (terminal.json) terminal.printJson(page)
+    else if (page.items.length === 0) terminal.say('No saved searches. “vivim saved add NAME WORDS” saves one.')
+    else for (const search of page.items) terminal.print(lineOf(search))
     return 0
   },
 })
