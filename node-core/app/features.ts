@@ -201,8 +201,20 @@ export const features = socialFeatures
     },
   })
   .add('privateSearchProblems', {
-    async create({ problems }, { savedSearches, dispatch }) {
-      problems.derive((account) => savedSearches.ignoredBy(account, () => internalApi(dispatch(), account)('computers.list', {})))
+    async create({ problems }, { savedSearches, delivery, sync, dispatch }) {
+      // `computers.list` has only the computers that exchange mail with this one.
+      async function othersOf(account: Did) {
+        const { items } = await internalApi(dispatch(), account)('computers.list', {})
+        return (await delivery.otherNodes(account)).map(({ device, name }) => {
+          const [connection, mailed] = [sync.connectionTo(account, device), items.find(({ id }) => id === device)]
+          return {
+            name,
+            version: connection.version ?? mailed?.version,
+            isHeard: connection.state === 'up' || Boolean(mailed?.lastHeard),
+          }
+        })
+      }
+      problems.derive((account) => savedSearches.ignoredBy(account, () => othersOf(account)))
       return {}
     },
   })

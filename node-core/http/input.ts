@@ -45,7 +45,7 @@ function coercion(type: unknown): Coerce {
     return coercion(type.unwrap())
   if (type instanceof z.ZodNumber)
     return (value) => (typeof value === 'string' && /^-?\d{1,17}(\.\d{1,9})?$/.test(value) ? Number(value) : value)
-  if (type instanceof z.ZodBoolean || (type instanceof z.ZodLiteral && type.values.has(false)))
+  if (type instanceof z.ZodBoolean || (type instanceof z.ZodLiteral && (type.values.has(false) || type.values.has(true))))
     return (value) => (value === 'true' || value === '1' ? true : value === 'false' || value === '0' ? false : value)
   if (type instanceof z.ZodArray) {
     const one = coercion(type.element)

@@ -19,7 +19,7 @@ type Context = ContextWith<
 interface OtherComputer {
   name: string
   version?: string | undefined
-  lastHeard: number | null
+  isHeard: boolean
 }
 
 /** An import commits many times a second, and its matches are stored together. */
@@ -103,10 +103,10 @@ export function createSavedSearches(context: Context, deps: KeepPrivateDeps & { 
     handlers: { ...handlers, ...withExemptSnippets(context, deps.snippets) },
     newlyPrivate,
     /** The other computers that are known to ignore the searches that keep chats private. Releases up to 0.9.0 state no version. */
-    async ignoredBy(account: Did, computers: () => Promise<{ items: OtherComputer[] }>): Promise<UserProblem[]> {
+    async ignoredBy(account: Did, computers: () => Promise<OtherComputer[]>): Promise<UserProblem[]> {
       if (!(await hasAny(account).catch(ignoreErrors('unavailable')))) return []
-      return (await computers()).items
-        .filter(({ version, lastHeard }) => (version ? isOlderVersion(version, FIRST_VERSION) : lastHeard !== null))
+      return (await computers())
+        .filter(({ version, isHeard }) => (version ? isOlderVersion(version, FIRST_VERSION) : isHeard))
         .map(({ name }) => ({ kind: 'private-search-ignored', subject: name }))
     },
     start: (): void => context.accounts().forEach(storeSoon),

@@ -227,12 +227,13 @@ CREATE INDEX conversation_tree_size ON conversation_tree (account, length(tree))
 )
 
 /**
- * Without the first index, deleting a conversation reads every import's list. The second counts months without sorting. Its
- * condition keeps SQLite from choosing it for a list that is filtered by source.
+ * Without the first index, deleting a conversation reads every import's list. It has every column, or SQLite would use it only once
+ * it has statistics. The second counts months without sorting. Its condition keeps SQLite from choosing it for a list that is
+ * filtered by source.
  */
 export const organizingMigration = defineMigration(
   `
-CREATE INDEX import_item_conversation ON import_item (account, conversation);
+CREATE INDEX import_item_conversation ON import_item (account, conversation, outcome, added);
 CREATE INDEX conversation_dated ON conversation (account, state, document, source, updated) WHERE updated <> 0;
 `,
   {},
