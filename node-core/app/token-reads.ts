@@ -14,7 +14,7 @@ const named = ({ conversation }: { conversation: string }): string[] => [convers
 const holding = (id: string): string[] => [id.slice(0, 26)]
 const noted = ({ target }: { target: string | null }): string[] => (target ? holding(target) : [])
 
-/** By method: the conversations whose text is in its answer. An export of the whole library only counts them. */
+/** By method: the conversations whose text is in its answer. An export of the whole library names them itself. */
 const conversationsRead: Reads = {
   'conversations.messages': named,
   'conversations.units': named,
@@ -46,10 +46,10 @@ export const countTokenReads = (dispatch: Dispatch, count: (account: Did, token:
     // Monitoring asks for the status all day, and it holds only counts.
     const isRead = capability === 'read' && (reads === 'library' || permission === 'messages') && name !== 'status.get'
     const bulk = kind === 'events' ? 'stream' : kind === 'download' && name.startsWith('export.') ? 'export' : undefined
-    return dispatch.call(...args).then((answer) => {
+    return dispatch.call(...args).then(async (answer) => {
       // The cast is safe: the call has validated the input, and the table is typed by method.
       const read = (conversationsRead as Record<string, AnyRead | undefined>)[name]?.(input, () => decoded(answer)) ?? []
-      const exported = bulk === 'export' ? (answer as Download).conversations : undefined
+      const exported = bulk === 'export' && read.length === 0 ? await (answer as Download).conversations?.() : undefined
       const token = caller.session.slice(API_TOKEN_SESSION.length)
       if (isRead) count(caller.account, token, { method: name, conversations: read, bulk, exported })
       return answer

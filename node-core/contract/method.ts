@@ -148,8 +148,8 @@ export interface Download {
   readonly filename?: string
   /** Unquoted. Only for immutable content. */
   readonly etag?: string
-  /** For an export: how many conversations it holds. */
-  readonly conversations?: number
+  /** For an export: the ids of the conversations that it holds. */
+  conversations?(): Promise<string[]>
   /** Streams the range [start, end), or everything. Called at most once. */
   open(range: { start: number; end: number } | undefined, signal: AbortSignal): AsyncIterable<Uint8Array>
 }

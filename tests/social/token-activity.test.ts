@@ -81,6 +81,17 @@ it('lists an export of the whole library apart from other reads, with its number
   expect(reads).toMatchObject([{ requests: 1, conversationCount: 1 }])
 })
 
+it('counts an export of the whole library as the last read of each conversation in it', async () => {
+  const [open, closed, get] = [await snippet('Quinces'), await snippet('Medlars'), await reader('Archiver')]
+  await node.call('projects.set-private', { conversations: [closed], private: true })
+  await get('export')
+  await node.call('projects.set-private', { conversations: [closed], private: false, lift: true })
+  const later = await snippet('Damsons')
+  expect(await Promise.all([open, closed, later].map(lastRead))).toMatchObject([{ client: 'Archiver' }, null, null])
+  await node.call('assistant.call', { name: 'Agent', tool: 'read_conversation', input: { conversation: open } })
+  expect(await lastRead(open)).toMatchObject({ client: 'Agent' })
+})
+
 it('names a stream as such', async () => {
   const { token } = await node.call('tokens.create', { name: 'Listener' })
   const stream = await fetch(`${node.url}${api['notifications.stream'].http.split(' ')[1]}`, {

@@ -13,8 +13,13 @@ export interface TokenRead {
   method: string
   conversations: readonly string[]
   bulk: AssistantActivity['bulk']
-  /** How many conversations an export held. Those of a whole library are not named, since they would fill the list. */
-  exported: number | undefined
+  /** The conversations of an export that was not limited to `conversations`. The list only counts them, since they would fill it. */
+  exported: readonly string[] | undefined
+}
+
+interface LastRead {
+  time: number
+  client: string
 }
 
 export interface ActivityDeps {
@@ -59,6 +64,14 @@ export function createActivity(
     groups: ({ read = [] }) => read,
     limits: () => ({ items: 5000, bytes: 4 << 20 }),
   })
+  /** The last export of each conversation. Grouped by the id's first character, so an export is 32 writes and a look-up one small read. */
+  const lastExports = createCache<Map<string, LastRead>>(context, {
+    name: 'assistant.exported',
+    source: 'none',
+    subject: 'none',
+    time: () => clock.now(),
+    limits: () => ({ items: 100, bytes: 32 << 20 }),
+  })
   /** By token and kind of request. */
   const latest = new Map<string, Requests>()
   const unsaved = new Set<Requests>()
@@ -78,6 +91,13 @@ export function createActivity(
       read: [...read],
       ...(bulk && { bulk, exported }),
     })
+  }
+  async function saveExport({ account, name }: Requests, conversations: readonly string[], time: number): Promise<void> {
+    const read = { time, client: (await name) ?? '' }
+    for (const [first, ids] of Map.groupBy(conversations, (id) => id.charAt(0))) {
+      const before = (await lastExports.get(account, first)) ?? []
+      await lastExports.put(account, first, new Map([...before, ...ids.map((id) => [id, read] as const)]))
+    }
   }
   function flush(): Promise<void> {
     cancelTimer?.()
@@ -106,7 +126,7 @@ export function createActivity(
       return entries.put(account, id, { ...entry, id, time: clock.now() })
     },
     /** Counts a token's read through the API. It is written within a minute, together with the token's other reads. */
-    countRead(account: Did, token: string, { method, conversations, bulk, exported = 0 }: TokenRead): void {
+    countRead(account: Did, token: string, { method, conversations, bulk, exported = [] }: TokenRead): void {
       const [now, key] = [clock.now(), `${token} ${bulk}`]
       function current(): Requests {
         const known = latest.get(key)
@@ -136,7 +156,9 @@ export function createActivity(
       }
       const first = touched()
       first.count++
-      if (conversations.length === 0) first.exported = Math.max(first.exported, exported)
+      first.exported = Math.max(first.exported, exported.length)
+      if (exported.length > 0)
+        saving = saving.then(() => saveExport(first, exported, now)).catch(context.failed('recording what a token has exported'))
       for (const conversation of conversations) touched().read.add(conversation)
       cancelTimer ??= context.after(MINUTE, () => void flush())
     },
@@ -148,10 +170,12 @@ export function createActivity(
       const { items, next } = await entries.list(account, page)
       return { items: await Promise.all(items.map((entry) => viewOf(account, entry))), next }
     },
-    async lastRead(account: Did, conversation: string): Promise<{ time: number; client: string } | null> {
+    async lastRead(account: Did, conversation: string): Promise<LastRead | null> {
       if (unsaved.values().some(({ read }) => read.has(conversation))) void flush()
       await saving
       const [last] = (await entries.list(account, { group: conversation, limit: 1 })).items
+      const exported = (await lastExports.get(account, conversation.charAt(0)))?.get(conversation)
+      if (exported && exported.time > (last?.time ?? 0)) return exported
       return last ? { time: last.time, client: last.client } : null
     },
   }

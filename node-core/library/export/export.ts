@@ -3,17 +3,21 @@
 import type { Exporter } from '../../base/exporter.ts'
 import type { chosenExports } from '../../contract/api/library/exports.ts'
 import type { store } from '../../contract/api/store.ts'
-import type { Did } from '../../contract/ids.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { isOpen } from '../../contract/scope.ts'
 import { isPartlyCopied } from '../../log/refill.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import type { AccountRef, Library, VisibleConversation } from '../conversations/index.ts'
 import {
   foldedTag,
+  headOf,
   matchingIdsQuery,
   rowColumns,
+  rowsAt,
   type ScopedAccount,
   type StoredRow,
   scoped,
@@ -40,6 +44,8 @@ export interface ExportHandlerDeps {
   /** Checks the account's data, and names what is damaged. */
   checkData?(account: AccountRef): Promise<string[]>
 }
+
+const ROWS_PER_STEP = 200
 
 type ExportHandlers = Pick<Handlers<typeof store>, 'export.get'> & Handlers<typeof chosenExports>
 type Choice = Input<(typeof store)['export.get']>
@@ -88,7 +94,7 @@ export function exportHandlers({
       const damage = { damaged: isWhole ? damaged : undefined, onIncomplete: conversation && check }
       return {
         mediaType: 'application/zip',
-        conversations: chosen.length,
+        conversations: () => idsOf(library, account.id, chosen),
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
           const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(call, now, signal))) : []
@@ -102,6 +108,14 @@ export function exportHandlers({
   }
   return handlers
 }
+
+const idsOf = ({ reader, keysOf }: Library, account: number, locals: readonly number[]): Promise<string[]> =>
+  mapInSteps(locals, ROWS_PER_STEP, async (some) =>
+    (await rowsAt(reader, account, some)).flatMap((row) => {
+      const head = attempt(() => headOf(account, keysOf(account), row))
+      return head ? toBase32(head.id) : []
+    }),
+  )
 
 /** The other features' files are only for a caller to whom no conversation is closed. */
 async function* whileWhole<Entry>({ scope }: ScopedAccount, entries: AsyncIterable<Entry>): AsyncGenerator<Entry> {
