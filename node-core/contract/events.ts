@@ -6,7 +6,7 @@ import { z } from 'zod'
 import { isTextUpdate } from '../text/update.ts'
 import { MAX_TAG_LENGTH, type Source } from './content.ts'
 import { didPattern } from './ids.ts'
-import { MAX_EDITABLE_LENGTH } from './library/unit-version.ts'
+import { MAX_ORIGINAL_LENGTH } from './library/unit-version.ts'
 
 const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'bytes')
 const bytes = (length: number) => anyBytes.refine((b) => b.length === length, `${length} bytes`)
@@ -186,7 +186,7 @@ export const eventTypes = {
      * Set if the note replaces a unit's text. `original` is that text at the first edit. The note's id, initial content and
      * first Yjs client id derive from it.
      */
-    edits: z.object({ original: z.string().min(1).max(MAX_EDITABLE_LENGTH) }).optional(),
+    edits: z.object({ original: z.string().min(1).max(MAX_ORIGINAL_LENGTH) }).optional(),
     created: millis.optional(),
     updated: millis.optional(),
     /** The standalone note was written on a conversation that another device deleted. From then on, tokens cannot read it. */

@@ -21,7 +21,11 @@ const newLink = async (): Promise<string> => /http\S+/.exec((await machine.done(
 setUpWith('chromium', async (cleanup) => {
   machine = cleanup.use(await warmMachine())
   const session = claudeSession(join(machine.folder, 'history'))
-  session.turn('Whom do I call?', 'Call the cooper.\n\n5550142\n\n```js\ndial(5550143)\n```\n\nHe answers at noon.')
+  session.turn('Whom do I call?', 'Call the cooper.\n\n5550142\n\n```js\ndial(5550143)\n```\n\nHe answers at noon.', {
+    name: 'Bash',
+    input: { command: 'grep cooper 5550144.txt' },
+    result: '5550145',
+  })
   await machine.done(['import', session.path])
   const browser = cleanup.use(await signedInBrowser(machine))
   ;[page, origin] = [browser.page, browser.node.origin]
@@ -45,12 +49,15 @@ async function rewrite(words: string, text: string): Promise<void> {
   await field.waitFor({ state: 'detached' })
 }
 
-it('shows and hands over a conversation without an emptied passage, and with edited code', async () => {
+it('shows and hands over a conversation without an emptied passage or a step that was taken out, and with edited code', async () => {
   await page.locator('[data-conversation]').click()
   await rewrite('5550142', '')
   await page.getByText('Taken out by you').waitFor()
   await rewrite('5550143', '```js\ndial(cooper)\n```')
   await page.locator('[data-unit] code', { hasText: 'dial(cooper)' }).waitFor()
+  await page.locator('[data-kind="tool-call"]').getByRole('checkbox').last().click()
+  await page.getByRole('button', { name: 'Take out' }).dblclick()
+  await expect.poll(() => page.getByText('Taken out by you').count()).toBe(3)
   expect(await page.locator('main').textContent()).not.toContain('55501')
   await shoot('passages')
   await page
@@ -59,6 +66,7 @@ it('shows and hands over a conversation without an emptied passage, and with edi
     .click()
   const prompt = await page.getByRole('textbox', { name: 'What the assistant gets' }).inputValue()
   expect(prompt).toMatch(/Call the cooper\.\s+```js\ndial\(cooper\)\n```\s+He answers/)
+  expect(prompt).not.toContain('55501')
   await shoot('continue')
   await press(page, 'Done')
 })

@@ -3,7 +3,10 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { ConversationId, UnitId } from '../../node-core/contract/ids.ts'
+import { versionOf } from '../../node-core/contract/library/unit-version.ts'
+import { rebaseEdits } from '../../node-core/text/rebase.ts'
 import { fileFolder } from '../kit/cleanup.ts'
+import { importTurns } from '../kit/exports/made-chats.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -116,5 +119,55 @@ describe('a passage that is taken out', () => {
     const { prompt } = await ada.call('continuations.prepare', { id, whole: true, budget: 100_000 })
     expect(prompt).toContain('He answers at noon.')
     expect(prompt + (await tool('read_conversation', { conversation: id }))).not.toContain(phone)
+  })
+})
+
+describe('a long passage', () => {
+  it.each([1500, 7000])('can be edited beyond the stored original, if it has %i lines', async (lines) => {
+    const session = claudeSession(home)
+    const filler = (count: number): string => 'const filler = 1\n'.repeat(count)
+    session.turn('Whom do I call?', `\`\`\`js\n${filler(1400)}call(${phone})\n${filler(lines - 1400)}end()\n\`\`\``)
+    const id = await session.importInto(ada)
+    const unit = (await unitsOf(id)).find(({ text }) => text.includes(phone))
+    const note = await ada.call('units.edit', { unit: unit.id })
+    expect(versionOf(unit.text, [note])).toBeUndefined()
+    const edited = await ada.call('units.edit', { unit: unit.id, text: note.text.replace(phone, 'cooper') })
+    expect(versionOf(unit.text, [edited])?.text).toBe(unit.text.replace(phone, 'cooper'))
+    // Release 0.10.0 merges every edit with the unit's text.
+    expect(rebaseEdits(edited.edits.original, edited.text, unit.text)).not.toContain(phone)
+  })
+})
+
+describe('a step, a document, a file or reasoning', () => {
+  const parts = [
+    { type: 'reasoning', text: 'Try zqreason first', summary: 'zqsummary' },
+    { type: 'tool-call', name: 'lookup', id: 'one', input: { query: 'zqcall' } },
+    { type: 'tool-result', id: 'one', text: 'zqresult' },
+    { type: 'artifact', id: 'plan', kind: 'text/markdown', title: 'Plan', text: 'zqdraft' },
+    { type: 'artifact', id: 'plan', kind: 'text/markdown', title: 'Plan', text: 'zqdocument' },
+    { type: 'attachment', kind: 'file', name: 'zqname.txt', mime: 'text/plain', pointer: 'file', text: 'zqfile' },
+    { type: 'text', text: 'He answers at noon.' },
+  ]
+  const wordsIn = (value: unknown): string[] => [...new Set(JSON.stringify(value).match(/(?<![a-z\d])zq[a-z]{3,8}\b/g))].sort()
+
+  it('reaches no share, assistant or continuation once it is taken out or edited', async () => {
+    const id = await importTurns(ada, 'Opening hours', ['When does he answer?', parts])
+    const read = async () => ({
+      share: wordsIn((await ada.call('shares.preview', { items: [id], include: ['reasoning', 'tools'] })).content),
+      others: wordsIn([
+        await ada.call('continuations.prepare', { id, whole: true }),
+        await tool('read_conversation', { conversation: id }),
+        await tool('search', { query: 'noon', conversation: id }),
+      ]),
+    })
+    const before = await read()
+    expect(before.share).toEqual(expect.arrayContaining(['zqcall', 'zqdocument', 'zqreason', 'zqresult']))
+    expect(before.others).toEqual(expect.arrayContaining(['zqdocument', 'zqname']))
+    for (const { id: unit, kind, text } of (await unitsOf(id)).slice(1, -1))
+      if (text !== 'zqdraft') await ada.call('units.edit', { unit, text: kind === 'reasoning' ? 'Try zqedited first' : ' ' })
+    const after = await read()
+    // An earlier draft does not take the place of a version that was taken out.
+    expect(after.share).toEqual(['zqedited'])
+    expect(after.others.filter((word) => !['zqdraft', 'zqedited'].includes(word))).toEqual([])
   })
 })

@@ -90,8 +90,9 @@ function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }
     const isTalk = categoryOf(authors[at] ?? 'program', part.type, folded) === 'said'
     const doubt = part.type === 'artifact' && part.doubt ? describeDoubt(part.doubt) : undefined
     return units.map(({ index, kind, recalled = false }, n) => {
-      const text = kind === 'tool-call' ? callText(tool) : (texts[n] ?? '')
-      const talk = kind === 'tool-call' ? stepLine(tool, text) : isTalk ? (kind === 'attachment' ? '' : text) : undefined
+      // The user may have taken the call out.
+      const text = part.type === 'tool-call' ? callText(tool) : (texts[n] ?? '')
+      const talk = part.type === 'tool-call' ? stepLine(tool, text) : isTalk ? (kind === 'attachment' ? '' : text) : undefined
       const failed = tool.error === true || failures.has(storedTools[at] ?? tool)
       return { unit: unitIdOf(id, index), role, kind, name: tool.name, text, talk, doubt, failed, hidden, recalled }
     })

@@ -1,6 +1,6 @@
 /** Applies the user's edits to units for display. */
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
-import { versionOf, withTrailingSpaceOf } from '../../contract/library/unit-version.ts'
+import { isWholeKind, versionOf, withTrailingSpaceOf } from '../../contract/library/unit-version.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
 import { collectPages } from './pagination.ts'
 import type { ApplyEdits } from './reader.ts'
@@ -20,8 +20,8 @@ export async function loadEdits(
   for (const note of items) if (note.edits) edits.set(note.target, [...(edits.get(note.target) ?? []), note])
   return (unit) => {
     const version = versionOf(unit.text, edits.get(unit.id) ?? [])
-    return version
-      ? { unit: { ...unit, text: withTrailingSpaceOf(unit.text, version.text) }, edited: true }
-      : { unit, edited: false }
+    if (!version) return { unit, edited: false }
+    const kind = isWholeKind(unit.kind) ? 'prose' : unit.kind
+    return { unit: { ...unit, kind, text: withTrailingSpaceOf(unit.text, version.text) }, edited: true }
   }
 }

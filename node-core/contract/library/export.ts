@@ -11,7 +11,7 @@ import { MAX_STARRED_PARTS } from '../api/library/bookmarks.ts'
 import { authors, documentDoubts, fileOrigins, type Json, type JsonObject, roles, sources } from '../content.ts'
 import { blobPattern } from '../ids.ts'
 import { steps } from './steps.ts'
-import { MAX_EDITABLE_LENGTH } from './unit-version.ts'
+import { MAX_ORIGINAL_LENGTH } from './unit-version.ts'
 
 export const exportFormat = 'vivim-export'
 export const exportVersion = 1
@@ -150,7 +150,7 @@ export const exportedPersonal = z.object({
       unit,
       text,
       /** Set if the note replaces its unit's `original` text. */
-      edits: z.object({ original: text.min(1).max(MAX_EDITABLE_LENGTH) }).exactOptional(),
+      edits: z.object({ original: text.min(1).max(MAX_ORIGINAL_LENGTH) }).exactOptional(),
       created: millis.exactOptional(),
       updated: millis.exactOptional(),
     }),

@@ -28,6 +28,9 @@ export interface Edits {
   apply<One extends { parts: readonly Part[] }>(id: MessageId, message: One): One
 }
 
+/** Keeps the place of a part, because readers pair the edited parts with the stored ones. */
+const takenOut: Part = { type: 'text', text: '', author: 'program' }
+
 /** Undefined if none of a conversation's notes is an edit. */
 export function editsAmong(notes: readonly Note[]): Edits | undefined {
   const edits = notes.filter((note) => note.edits)
@@ -41,13 +44,18 @@ export function editsAmong(notes: readonly Note[]): Edits | undefined {
       if (!messages.has(id)) return message
       const byPart = Map.groupBy(unitsOf({ parts: [...message.parts] }), ({ part }) => part)
       const parts = message.parts.map((part, at): Part => {
-        if (!isEditablePart(part)) return part
+        const isTakenOut = () =>
+          byPart.get(at)?.some(({ index, text }) => versionOf(text, byUnit.get(`${id}-${index}`) ?? [])?.text === '')
+        if (!isEditablePart(part)) return isTakenOut() ? takenOut : part
+        if (part.type === 'reasoning' && isTakenOut()) return takenOut
         const texts = (byPart.get(at) ?? []).map(({ index, text }) => {
           const version = versionOf(text, byUnit.get(`${id}-${index}`) ?? [])
           return version ? withTrailingSpaceOf(text, version.text) : text
         })
         const text = texts.join('')
         if (text === part.text) return part
+        // The summary repeats the original.
+        if (part.type === 'reasoning') return { type: 'reasoning', text, ...(part.author && { author: part.author }) }
         if (part.type !== 'text') return { ...part, text }
         // Citations name places in the original, and can quote it.
         const { citations: _, ...rest } = part

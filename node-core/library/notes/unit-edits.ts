@@ -1,9 +1,8 @@
 /** User edits of a unit's text, stored as a note that replaces the original. */
 import { VivimError } from '../../contract/errors.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
-import { isEditablePart, MAX_EDITABLE_LENGTH } from '../../contract/library/unit-version.ts'
+import { applyEdit, editablePart, isWholeKind, originalOf } from '../../contract/library/unit-version.ts'
 import type { Change } from '../../log/append.ts'
-import { rebaseEdits } from '../../text/rebase.ts'
 import type { Library, ScopedAccount } from '../conversations/index.ts'
 import { editBase, editId, type NoteState, noteName, openNote, rewrite, textIn, unitsOf } from '../conversations/index.ts'
 import { idOf } from './targets.ts'
@@ -18,7 +17,7 @@ export interface UnitEditDeps {
 /**
  * Creates or updates the user's version of a unit. Without `text`, it starts from the displayed text. Returns the note's
  * keyed hash.
- * Errors: `not-found`, `bad-request` for a step, a document or a file, storage errors.
+ * Errors: `not-found`, `bad-request` for a step, a document or a file unless `text` is blank, storage errors.
  */
 export async function editUnit(
   { library, append, client }: UnitEditDeps,
@@ -34,11 +33,10 @@ export async function editUnit(
   const { message: content } = await library.message(await library.indexed(shown), Buffer.from(key).toString('hex'))
   const found = unitsOf(content)[index]
   if (!found) throw new VivimError('not-found')
-  const part = content.parts[found.part]
-  if (!part || !isEditablePart(part) || found.text === '')
-    throw new VivimError('bad-request', 'Only text, code and quotations can be edited.')
-  // An event holds no longer original. `versionOf` appends the rest, unless the passage is taken out.
-  const original = found.text.slice(0, MAX_EDITABLE_LENGTH).replace(/[\ud800-\udbff]$/, '')
+  const isWhole = isWholeKind(found.kind) || found.text === ''
+  if (isWhole && text?.trim() !== '')
+    throw new VivimError('bad-request', 'A step, a document or a file can only be taken out, with a blank text.')
+  const original = originalOf(found.text) || `[${found.kind}]`
 
   const rows = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
     'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',
@@ -59,7 +57,8 @@ export async function editUnit(
 
   // If a re-import changed the original, carry the user's earlier edits over to the new text.
   const [last] = versions
-  const begin = text ?? (last?.edits ? rebaseEdits(last.edits.original, textIn(last.update), original) : original)
+  const current = last?.edits ? applyEdit(last.edits.original, textIn(last.update), found.text) : found.text
+  const begin = text ?? editablePart(current)
   let id = editId(unit, original, 0)
   // Discarded edits stay deleted, so find an unused id.
   for (

@@ -15,6 +15,8 @@ export interface RowActions {
   write(target: Target, note?: Note): void
   /** Starts or resumes editing a unit. */
   edit(unit: Unit): void
+  /** Takes out a unit that cannot be edited. A tool's result goes with its call. */
+  takeOut(unit: Unit): void
   tag(target: Target): void
   untag(target: Target, tag: string): void
   /** `returns`: whether to refocus the unit. Defaults to true. */

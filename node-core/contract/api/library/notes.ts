@@ -96,7 +96,7 @@ export const notes = defineMethods({
     http: 'POST /api/v1/units/{unit}/edit',
     summary:
       'Creates a note that replaces a unit’s text. Deleting the note restores the original. `text` defaults to the ' +
-      'current text. A blank text takes the unit out. Any other replaces at most its first 20,000 characters.',
+      'current text. A blank text takes the unit out, and is the only one that a step, a document or a file takes.',
     kind: 'json',
     callers: 'session',
     capability: 'write',

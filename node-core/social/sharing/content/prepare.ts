@@ -152,7 +152,8 @@ export async function prepare(
   const checks = await checksFor(deps, call, given.nameModel)
   const all = withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared
   const isAsShown = !old || old.selection.asShown === true || isPreviewed
-  const versions = isAsShown ? await chooseVersions(deps.library, call, shared, source) : []
+  const omit = [...(source.omit ?? []), ...selected.removed.map(({ id }) => id)]
+  const versions = isAsShown ? await chooseVersions(deps.library, call, shared, { ...source, omit }) : []
   const drafts = new Set(versions.flatMap(({ unit, shared }) => (shared ? [] : unit)))
   const kept = all.filter(({ id }) => !drafts.has(id))
   const shown = isAsShown ? await asShown(deps.library, call, kept, all) : undefined

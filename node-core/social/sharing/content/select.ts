@@ -11,7 +11,7 @@ import { agentSources } from '../../../contract/library/agent-sources.ts'
 import { textsSetAside } from '../../../contract/library/set-aside.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
 import { withoutCutWord } from '../../../contract/library/title.ts'
-import { citationsAfterEdit, versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
+import { citationsAfterEdit, isWholeKind, versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
 import { type Call, decoded, type Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
 import { isIncluded } from '../../../contract/social/share-choices.ts'
@@ -235,9 +235,11 @@ export async function selectUnits(
     for await (const note of pages((cursor) => library['notes.list']({ target, cursor, limit: 200 }, call)))
       if (note.edits) notes.push(note)
   const edits = Map.groupBy(notes, ({ target }) => target)
+  const isTakenOut = ({ id, kind, text }: Unit): boolean =>
+    (isWholeKind(kind) || kind === 'reasoning') && versionOf(text, edits.get(id) ?? [])?.text === ''
   const edited = (one: Unit): Unit => {
     const version = versionOf(one.text, edits.get(one.id) ?? [])
-    if (!version) return one
+    if (!version || isTakenOut(one)) return one
     // `code` still holds the original. An edited block is rendered from its Markdown, fences included.
     const code = one.code === one.text ? version.text : undefined
     return {
@@ -245,11 +247,12 @@ export async function selectUnits(
       text: withTrailingSpaceOf(one.text, version.text),
       code,
       citations: citationsAfterEdit(one.text, version.text, one.citations),
+      ...(one.kind === 'reasoning' && { title: undefined }),
       ...(one.kind === 'code' && !code && { kind: 'prose', language: undefined }),
     }
   }
   const all = [...chosen.values()].map(edited)
-  const unwanted = new Set<string>(omit)
+  const unwanted = new Set<string>([...(omit ?? []), ...all.filter(isTakenOut).map(({ id }) => id)])
   const isRemoved = ({ id, message }: Unit): boolean => unwanted.has(id) || unwanted.has(message)
   const units = all.filter((one) => !isRemoved(one))
   const named = new Set<string>(items)
@@ -277,7 +280,16 @@ export async function selectUnits(
   }
   const room = { units: postLimits.units - shared.flat().length, text: MAX_TEXT_WITH_STEPS - lengthOf(shared.flat()) }
   const steps = units.map(({ id }) => {
-    const own = [...separated(found.get(id)?.map(edited) ?? [], include).values(), setAside.get(id) ?? []].flat()
+    const own = [
+      ...separated(
+        found
+          .get(id)
+          ?.filter((one) => !isTakenOut(one))
+          .map(edited) ?? [],
+        include,
+      ).values(),
+      setAside.get(id) ?? [],
+    ].flat()
     if (own.length <= room.units && lengthOf(own) <= room.text) {
       room.units -= own.length
       room.text -= lengthOf(own)

@@ -1,4 +1,4 @@
-import { MessageSquarePlus, Pencil, Star } from 'lucide-react'
+import { Eraser, MessageSquarePlus, Pencil, Star } from 'lucide-react'
 import type { RefObject } from 'react'
 import { useText } from '../../../app/language/language.tsx'
 import type { LoadedUnits, UnitPath } from '../../../queries/library/units.ts'
@@ -28,7 +28,9 @@ export function OwnParagraphMenu(props: {
       actions={({ unit, unit: { id } }) => [
         { name: text('reader.chosen.note'), icon: MessageSquarePlus, act: () => actions.write(id) },
         { name: text(stars.has(id) ? 'reader.unstar' : 'reader.star'), icon: Star, act: () => stars.toggle([id]) },
-        isEditable(unit) && { name: text('reader.chosen.edit'), icon: Pencil, act: () => actions.edit(unit) },
+        isEditable(unit)
+          ? { name: text('reader.chosen.edit'), icon: Pencil, act: () => actions.edit(unit) }
+          : { name: text('reader.chosen.take-out'), icon: Eraser, act: () => actions.takeOut(unit) },
       ]}
       highlight={({ unit, words }) =>
         canShare && isSaid(unit, unit)

@@ -1,4 +1,4 @@
-import { Copy, FileDown, MessageSquarePlus, Pencil, Tag, X } from 'lucide-react'
+import { Copy, Eraser, FileDown, MessageSquarePlus, Pencil, Tag, X } from 'lucide-react'
 import { useRef, useState } from 'react'
 import type { UnitId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -18,10 +18,11 @@ export function SelectionBar(props: {
   note: () => void
   /** Undefined if the selection is not editable. */
   edit: (() => void) | undefined
+  takeOut: (() => void) | undefined
   save: () => void
   clear: () => void
 }) {
-  const { units, copy, note, edit, save, clear } = props
+  const { units, copy, note, edit, takeOut, save, clear } = props
   const text = useText()
   const [tagging, setTagging] = useState(false)
   const last = useRef<HTMLButtonElement>(null)
@@ -48,6 +49,12 @@ export function SelectionBar(props: {
             <Button kind="quiet" onClick={edit}>
               <Pencil size={16} aria-hidden />
               <span>{text('reader.chosen.edit')}</span>
+            </Button>
+          )}
+          {takeOut && (
+            <Button kind="quiet" onClick={takeOut}>
+              <Eraser size={16} aria-hidden />
+              <span>{text('reader.chosen.take-out')}</span>
             </Button>
           )}
           <Button kind="quiet" ref={last} onClick={() => setTagging(true)}>

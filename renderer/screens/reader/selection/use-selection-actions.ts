@@ -46,6 +46,13 @@ export function useSelectionActions(options: {
             actions.edit(only.unit)
           }
         : undefined,
+    takeOutChosen:
+      only && !isEditable(only.unit)
+        ? () => {
+            choosing.clear()
+            actions.takeOut(only.unit)
+          }
+        : undefined,
     saveChosen: () => {
       downloadBlob(new Blob([documentOf(title, chosen.map(shown), speaker)], { type: 'text/markdown' }), fileName(title, 'md'))
     },

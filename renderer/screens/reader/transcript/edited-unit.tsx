@@ -8,7 +8,7 @@ import { DeleteNote } from '../../notes/delete-note.tsx'
 import { useRowActions } from '../actions.ts'
 import { NoteField } from '../note-field.tsx'
 import css from './edited-unit.module.css'
-import { unitForDisplay, versionOf } from './edits.ts'
+import { isEditable, unitForDisplay, versionOf } from './edits.ts'
 
 const CorrectionOffers = lazy(() => import('../../../components/social/updates/correction-offer.tsx'))
 
@@ -44,9 +44,11 @@ export function EditedUnit(props: {
         <button type="button" aria-pressed={original} onClick={() => setOriginal(!original)}>
           {text(original ? 'reader.edit.yours' : 'reader.edit.original')}
         </button>
-        <button type="button" onClick={() => edit(unit)}>
-          {text('reader.edit.change')}
-        </button>
+        {isEditable(unit) && (
+          <button type="button" onClick={() => edit(unit)}>
+            {text('reader.edit.change')}
+          </button>
+        )}
         <button type="button" onClick={() => setAsking(true)}>
           {text('reader.edit.drop')}
         </button>

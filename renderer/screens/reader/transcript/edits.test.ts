@@ -29,10 +29,10 @@ describe('the user’s edit of a message’s text', () => {
     ])
   })
 
-  it('is allowed for prose and code, but not for tool calls or attachments', () => {
+  it('is allowed for prose, code and reasoning, but not for tool calls or attachments', () => {
     expect(isEditable(unit('a'))).toBe(true)
     expect(isEditable(unit(''))).toBe(false)
-    expect(isEditable(unit('a', 'code'))).toBe(true)
+    for (const kind of ['code', 'reasoning'] as const) expect(isEditable(unit('a', kind))).toBe(true)
     for (const kind of ['tool-call', 'attachment'] as const) expect(isEditable(unit('a', kind))).toBe(false)
   })
 })

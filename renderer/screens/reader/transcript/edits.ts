@@ -1,15 +1,15 @@
 /** Applies user edits to units. */
 import {
   citationsAfterEdit,
+  isWholeKind,
   versionOf as versionOfText,
   withTrailingSpaceOf,
 } from '../../../../node-core/contract/library/unit-version.ts'
 import type { Note } from '../../../queries/library/notes.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 
-/** Steps, documents and files are not passages. */
-const fixed: ReadonlySet<Unit['kind']> = new Set(['reasoning', 'tool-call', 'tool-result', 'artifact', 'attachment', 'unknown'])
-export const isEditable = ({ kind, text }: Unit): boolean => !fixed.has(kind) && text !== ''
+/** Any other unit can only be taken out. */
+export const isEditable = ({ kind, text }: Unit): boolean => !isWholeKind(kind) && text !== ''
 
 /** The user's edit of a unit, if any. */
 export const versionOf = ({ text }: Unit, edits: readonly Note[]): { note: Note; text: string } | undefined =>
@@ -26,6 +26,7 @@ export function unitForDisplay(unit: Unit, edits: readonly Note[]): Unit {
     ...unit,
     kind,
     code,
+    ...(unit.kind === 'reasoning' && { title: undefined }),
     language: kind === unit.kind ? unit.language : undefined,
     text: version.text,
     citations: citationsAfterEdit(unit.text, version.text, unit.citations),

@@ -262,6 +262,7 @@ export function Transcript(props: {
             copy={chosen.copyChosen}
             note={chosen.noteChosen}
             edit={chosen.editChosen}
+            takeOut={chosen.takeOutChosen}
             save={chosen.saveChosen}
             clear={() => {
               choosing.clear()

@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react'
 import { notes } from '../../../../node-core/contract/api/library/notes.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
+import { pairResults } from '../../../../node-core/text/tools/steps.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
@@ -17,6 +18,7 @@ import {
   loadPages,
   loadUnits,
   pageSize,
+  type Unit,
   type UnitPath,
 } from '../../../queries/library/units.ts'
 import { useWrite } from '../../../queries/write.ts'
@@ -57,10 +59,18 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const queries = useQueryClient()
   const announce = useAnnounce()
   const setTag = useSetTag(conversation.id, () => announce(text('reader.untagged')))
+  const showNote = useShowNote(conversation.id)
   const begin = useWrite((call, unit: UnitId) => call(notes['units.edit'], { unit }), {
     reload: false,
-    answered: useShowNote(conversation.id),
+    answered: showNote,
     done: (note, target) => edit({ kind: 'edit', target, note }),
+  })
+  const takeOut = useWrite(async (call, unit: Unit) => {
+    const index = await fetchUnitIndex(client, path, unit.id)
+    const following =
+      unit.kind === 'tool-call' ? await loadUnits(queries, client, path, index, Math.min(index + pageSize, total)) : []
+    const result = following[0] && pairResults(following).get(following[0])
+    for (const { id } of result ? [unit, result] : [unit]) showNote(await call(notes['units.edit'], { unit: id, text: ' ' }))
   })
   // A new note or tag on the whole conversation `floats` over the text if the head is out of view.
   const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined; floats?: boolean }>()
@@ -135,6 +145,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
     edit: (unit) => {
       if (isEditable(unit)) void begin.run(unit.id)
     },
+    takeOut: (unit) => void takeOut.run(unit),
     tag: (target) => edit({ kind: 'tag', target }),
     untag: (target, tag) => void setTag.run({ targets: [target], tag, on: false }),
     closeEditor: (returns = true) => {
@@ -175,6 +186,7 @@ const stableActions = (latest: { readonly current: RowActions }): RowActions => 
   switchTo: (index, message) => latest.current.switchTo(index, message),
   write: (target, note) => latest.current.write(target, note),
   edit: (unit) => latest.current.edit(unit),
+  takeOut: (unit) => latest.current.takeOut(unit),
   tag: (target) => latest.current.tag(target),
   untag: (target, tag) => latest.current.untag(target, tag),
   closeEditor: (returns) => latest.current.closeEditor(returns),
