@@ -109,7 +109,7 @@ const kinds = {
     screen: '/shares',
   },
   'posts-restored': {
-    text: 'The backup brought back posts that you may have revoked or corrected since. They get no new readers until you confirm them.',
+    text: 'The backup brought back posts, messages or a profile that you may have revoked or corrected since. They get no new readers until you confirm them.',
     action: 'Run “vivim share restored”. Revoke or correct what must not return, and confirm the rest with --keep.',
     screen: '/shares',
   },

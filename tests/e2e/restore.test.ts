@@ -72,7 +72,7 @@ it('restores the library, friends and shares, after a wrong phrase and a damaged
   await shoot('restore-finish')
   const status = async () => (await fetch(`${node.origin}/@ada/${post}`)).status
   await expect.poll(status).toBe(503)
-  await press(page, 'Confirm the remaining shares')
+  await press(page, 'Confirm the rest')
   expect(await status()).toBe(200)
   // The proof outlasts the restart, so backups can be set up again without a terminal.
   await press(page, 'Choose a backup folder')

@@ -1,6 +1,7 @@
 /** `restore --merge` repeats what the replaced store restricted after the backup. `restored.test.ts` has blocks, shares and invites. */
 import { readFileSync } from 'node:fs'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { mergeLibraries } from '../../node-core/app/restore/merge.ts'
 import { followers } from '../../node-core/social/people/collections.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { soon } from '../kit/mail/nodes.ts'
@@ -59,6 +60,71 @@ it('removes a member again although no other member heard of it, and keeps a del
   await backup.merge()
   expect((await ada.call('circles.list', {})).items).toMatchObject([{ id: circle }])
   expect(JSON.stringify((await ada.call('circles.get', { circle })).members)).not.toContain(bo.did)
+})
+
+describe('chats', () => {
+  const texts = async (node: SocialNode, chat: string) =>
+    (await node.call('chats.messages', { chat })).items.flatMap(({ text, event }) => (event ? [] : text))
+  async function say(node: SocialNode, chat: string, text: string, ...others: SocialNode[]): Promise<void> {
+    await node.call('chats.send', { chat, text })
+    await settled(node, ...others)
+  }
+  async function befriend(ada: SocialNode, ...friends: SocialNode[]): Promise<void> {
+    for (const friend of friends) await Promise.all([follow(friend, ada), follow(ada, friend)])
+  }
+
+  it('keeps a chat deleted, but gets back what a friend wrote afterwards', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await befriend(ada, bo)
+    const { id: chat } = await bo.call('chats.open', { who: ada.did })
+    await say(bo, chat, 'Before the backup', ada)
+    await using backup = await backUp(ada)
+    await say(bo, chat, 'After the backup', ada)
+    await ada.call('chats.delete', { chat })
+    await say(bo, chat, 'After the deletion', ada)
+    await backup.merge()
+    await soon(() => texts(ada, chat)).toEqual(['After the deletion'])
+    await settled(ada, bo)
+    expect(await texts(ada, chat)).toEqual(['After the deletion'])
+  })
+
+  it('stays out of a group that the user left', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await befriend(ada, bo)
+    const { id: chat } = await bo.call('chats.create', { name: 'Choir', members: [ada.did] })
+    await say(bo, chat, 'Welcome', ada)
+    await using backup = await backUp(ada)
+    await bo.stop()
+    await ada.call('chats.leave', { chat })
+    await backup.merge()
+    expect([(await ada.call('chats.get', { chat })).state, await texts(ada, chat)]).toEqual(['left', ['Welcome']])
+  })
+
+  it('removes a group’s member again, although the others return a roster with them', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await using cy = await socialNode({ handle: 'cy' })
+    await befriend(ada, bo, cy)
+    const { id: chat } = await ada.call('chats.create', { name: 'Choir', members: [bo.did, cy.did] })
+    await say(ada, chat, 'Welcome', bo, cy)
+    await using backup = await backUp(ada)
+    await ada.call('chats.rename', { chat, name: 'Singers' })
+    await settled(ada, bo, cy)
+    await Promise.all([bo.stop(), cy.stop()])
+    await ada.call('chats.remove', { chat, who: cy.did })
+    await backup.merge()
+    await Promise.all([bo.start(), cy.start()])
+    await ada.call('chats.send', { chat, text: 'Without Cy' })
+    await ada.call('reconcile.run', {})
+    await soon(() => texts(bo, chat)).toContain('Without Cy')
+    await settled(ada, bo, cy)
+    expect([await texts(cy, chat), (await bo.call('chats.get', { chat })).members]).toMatchObject([
+      ['Welcome'],
+      [{ id: ada.did }],
+    ])
+  })
 })
 
 it('revokes a device again', async () => {
@@ -120,6 +186,26 @@ it('keeps the session of a deleted upload closed', async () => {
   await ada.call('conversations.delete', { conversation: (await server.brought())[0].id })
   await backup.merge()
   expect(await assistantReads(ada, await importFile(ada, session.path))).toBe(false)
+})
+
+it('keeps the session of a deleted upload closed in another account, however it arrives', async () => {
+  await using from = await socialNode({ home })
+  await using into = await socialNode({ home })
+  const [server, next] = [await uploaderOn(from), await uploaderOn(into)]
+  await into.call('uploads.allow', { token: next.id, assistants: true })
+  const [present, byHand, uploaded, other] = ['One', 'Two', 'Three', 'Four'].map((words) => {
+    const session = claudeSession(home)
+    session.turn(words, 'Noted.')
+    return session.path
+  })
+  for (const path of [present, byHand, uploaded]) await server.send(readFileSync(path))
+  for (const { id } of await server.brought()) await from.call('conversations.delete', { conversation: id })
+  const earlier = await importFile(into, present)
+  expect(await assistantReads(into, earlier)).toBe(true)
+  await mergeLibraries(from.node.forMerging(), into.node.forMerging())
+  await next.send(readFileSync(uploaded))
+  const ids = [earlier, await importFile(into, byHand), (await next.brought())[0].id, await importFile(into, other)]
+  expect(await Promise.all(ids.map((id) => assistantReads(into, id)))).toEqual([false, false, false, true])
 })
 
 it('keeps a deleted note, an edited passage and a shortened bio as the user left them', async () => {

@@ -1,5 +1,6 @@
 /** A restored node shows nothing old to anyone new until the user confirms it. `tests/social/closing.test.ts` has the links. */
 import { describe, expect, it } from 'vitest'
+import { messagesHeldByRestore } from '../../node-core/network/delivery/index.ts'
 import { restoredLinkStates } from '../../node-core/social/reconcile/index.ts'
 import { soon } from '../kit/mail/nodes.ts'
 import { backUp } from '../kit/nodes/restores.ts'
@@ -9,7 +10,7 @@ import { circleOf, feedIds, follow, joinCircle, publish, replyTexts } from '../k
 /** The status, and the planted words on the page. */
 async function page(node: SocialNode, path: string, accept = 'text/html') {
   const answer = await fetch(node.url + path, { headers: { accept } })
-  return [answer.status, ...new Set((await answer.text()).match(/zq[a-z]+/g))]
+  return [answer.status, ...new Set((await answer.text()).match(/\bzq[a-z]{3,8}\b/g))]
 }
 /** Resolves once the node has made itself the home node. */
 async function restore(node: SocialNode, backup: Awaited<ReturnType<typeof backUp>>): Promise<void> {
@@ -115,6 +116,148 @@ it('sends a scheduled share from the backup only once it is confirmed, and a dra
   expect([await feedIds(bo), (await ada.call('shares.get', { share: scheduled })).state]).toEqual([[draft], 'scheduled'])
   await confirm(ada)
   await soon(() => feedIds(bo)).toHaveLength(2)
+})
+
+describe('what was still queued in the backup', () => {
+  const chatTexts = async (node: SocialNode) => {
+    const [chat] = (await node.call('chats.list', {})).items
+    return chat ? (await node.call('chats.messages', { chat: chat.id })).items.map(({ text }) => text).sort() : []
+  }
+  async function friends(ada: SocialNode, bo: SocialNode): Promise<void> {
+    await Promise.all([follow(bo, ada), follow(ada, bo)])
+    await settled(ada, bo)
+  }
+  /** Bo returns, and each asks the other for what is missing. */
+  async function meet(ada: SocialNode, bo: SocialNode): Promise<void> {
+    await bo.start()
+    await ada.call('delivery.retry', {})
+    for (const node of [bo, ada]) {
+      await node.call('reconcile.run', {})
+      await settled(ada, bo)
+    }
+  }
+
+  it.each([
+    ['public', () => ({ public: true })],
+    ['private', (bo: SocialNode) => ({ people: [bo.did] })],
+  ])('does not deliver a %s post that was revoked later', async (_, policy) => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await friends(ada, bo)
+    await bo.stop()
+    const queue = async (comment: string) => (await ada.call('shares.create', { comment, policy: policy(bo) })).id
+    const [regretted, kept] = [await queue('Regretted'), await queue('Kept')]
+    await ada.node.idle()
+    await using backup = await backUp(ada)
+    await ada.call('shares.revoke', { share: regretted })
+    await restore(ada, backup)
+    await meet(ada, bo)
+    const fresh = await publish(ada, 'New', policy(bo))
+    await settled(ada, bo)
+    expect([await feedIds(bo), (await ada.call('shares.restored-links', {})).messages]).toEqual([[fresh], 2])
+    await ada.call('shares.revoke', { share: regretted })
+    await confirm(ada)
+    await settled(ada, bo)
+    expect((await feedIds(bo)).sort()).toEqual([fresh, kept].sort())
+  })
+
+  it.each(['ada', 'bo'])('delivers a reply to %s’s post only once it is confirmed', async (author) => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await friends(ada, bo)
+    const id = await publish(author === 'ada' ? ada : bo, 'A question')
+    await settled(ada, bo)
+    await bo.stop()
+    await ada.call('feed.reply', { id, text: 'Queued' })
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    await meet(ada, bo)
+    expect([await replyTexts(bo, id), await problems(ada)]).toEqual([[], 1])
+    await confirm(ada)
+    await soon(() => replyTexts(bo, id)).toEqual(['Queued'])
+  })
+
+  it('delivers a chat message only once it is confirmed, and a new one at once', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await friends(ada, bo)
+    const { id: chat } = await ada.call('chats.open', { who: bo.did })
+    await ada.call('chats.send', { chat, text: 'First' })
+    await settled(ada, bo)
+    await bo.stop()
+    await ada.call('chats.send', { chat, text: 'Queued' })
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    await meet(ada, bo)
+    await ada.call('chats.send', { chat, text: 'New' })
+    await soon(() => chatTexts(bo)).toContain('New')
+    await settled(ada, bo)
+    expect([await chatTexts(bo), await problems(ada)]).toEqual([['First', 'New'], 1])
+    await confirm(ada)
+    await soon(() => chatTexts(bo)).toEqual(['First', 'New', 'Queued'])
+  })
+
+  it('is never delivered if a merge shows that it was deleted', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await friends(ada, bo)
+    const id = await publish(bo, 'A question')
+    await settled(ada, bo)
+    await bo.stop()
+    const regretted = await ada.call('feed.reply', { id, text: 'Regretted' })
+    await ada.call('feed.reply', { id, text: 'Kept' })
+    await using backup = await backUp(ada)
+    await ada.call('feed.delete-reply', { id: regretted.id })
+    await backup.merge()
+    const held = await messagesHeldByRestore(ada.context.records(ada.did), await ada.delivery.heldBackup(ada.did))
+    expect(held.map(({ type }) => type)).toEqual(['feed.reply'])
+    await confirm(ada)
+    await meet(ada, bo)
+    expect(await replyTexts(bo, id)).toEqual(['Kept'])
+  })
+})
+
+describe('the profile from the backup', () => {
+  const seenBy = async (node: SocialNode, who: SocialNode) =>
+    JSON.stringify(await node.call('people.get', { person: who.did })).match(/\bzq[a-z]{3,8}\b/g) ?? []
+
+  it('shows a visitor and a new follower only its handle until it is confirmed', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await ada.call('profile.set', { name: 'zqname', bio: 'zqbio' })
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    await follow(bo, ada)
+    await publish(ada, 'New')
+    await settled(ada, bo)
+    for (const accept of ['text/html', 'application/activity+json']) expect(await page(ada, '/@ada', accept)).toEqual([200])
+    expect([await seenBy(bo, ada), await problems(ada)]).toEqual([[], 1])
+    expect((await ada.call('profile.get', {})).profile).toMatchObject({ name: 'zqname', bio: 'zqbio' })
+    await confirm(ada)
+    expect(await page(ada, '/@ada')).toEqual([200, 'zqname', 'zqbio'])
+    await soon(() => seenBy(bo, ada)).toEqual(['zqname', 'zqbio'])
+  })
+
+  it('stays with a friend who has it', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await using bo = await socialNode({ handle: 'bo' })
+    await ada.call('profile.set', { name: 'zqname' })
+    await follow(bo, ada)
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    await follow(ada, bo)
+    await settled(ada, bo)
+    expect(await seenBy(bo, ada)).toEqual(['zqname'])
+  })
+
+  it('is public once the user has corrected it', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    await ada.call('profile.set', { bio: 'zqwrong' })
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    await ada.call('profile.set', { bio: 'zqright' })
+    expect([await page(ada, '/@ada'), await problems(ada)]).toEqual([[200, 'zqright'], 0])
+  })
 })
 
 it('serves no public reply from the backup until it is confirmed', async () => {

@@ -23,6 +23,7 @@ import { archiveOf } from '../../library/export/archive.ts'
 import { exportFiles } from '../../library/export/files.ts'
 import { mergedDeletions } from '../../library/imports/merged-deletions.ts'
 import { carryOverPrivate } from '../../library/projects/carry-over.ts'
+import { carryOverClosures } from '../../library/projects/merged-closures.ts'
 import { readEvents } from '../../log/read.ts'
 import type { MergeSide } from './merge-side.ts'
 import { repeatRestrictions } from './repeat.ts'
@@ -71,6 +72,7 @@ export async function mergeLibraries(from: MergeSide, into: MergeSide): Promise<
   }
   await into.context.records(into.account.did).update(async (batch) => {
     await carryOverPrivate(batch, groups, ownGroups, closed)
+    if (account.did !== into.account.did) await carryOverClosures(batch, context.records(account.did), groups.input)
     for (const id of removed) batch.put(mergedDeletions, id, account.did)
   })
   if (chosen.length > 0 || (await from.call('notes.list', { limit: 1 })).items.length > 0) {

@@ -12,6 +12,7 @@ import {
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { MergeSide } from './merge-side.ts'
 import { repeatEvents } from './repeat-events.ts'
+import { repeatOutbox } from './repeat-outbox.ts'
 
 const RECORDS_PER_COMMIT = 100
 
@@ -49,7 +50,7 @@ async function repeatValues<T>(from: MergeSide, into: MergeSide, collection: Col
   }
   await inBatches(into, await from.context.records(did).all(collection), async (batch, { key, value: later }) => {
     if (typeof rule === 'function') {
-      const followUp = await rule(batch, key, later)
+      const followUp = await rule(batch, key, later, { account: did, replaced: from.context.records(did) })
       if (followUp) followUps.push(followUp)
     } else {
       const restored = await batch.get(collection, key)
@@ -98,6 +99,7 @@ async function deletedKeys(from: MergeSide, into: MergeSide, collection: Collect
 /** All values are written before any follow-up, because a follow-up may queue messages. */
 export const repeatRestrictions = (from: MergeSide, into: MergeSide): Promise<void> =>
   withAllowance('protective', async () => {
+    await repeatOutbox(from, into)
     const followUps: FollowUp[] = []
     const awaitingFollowUp: { collection: Collection<unknown>; key: string }[] = []
     for (const collection of declaredCollections) {

@@ -10,9 +10,12 @@ import type { SubjectRule } from '../subjects.ts'
 import type { Highest, MergeRule } from './merge.ts'
 import type { RepeatRule } from './repeat-rule.ts'
 
-/** The part of a batch that a repeat rule may use. */
-interface RepeatBatch {
+/** The parts of a reader and a batch that a repeat rule may use. */
+interface RepeatReader {
   get<T>(collection: Collection<T>, key: string): Promise<T | undefined>
+  all<T>(collection: Collection<T>, group?: string): Promise<{ key: string; value: T }[]>
+}
+interface RepeatBatch extends RepeatReader {
   put<T>(collection: Collection<T>, key: string, value: T): void
   delete<T>(collection: Collection<T>, key: string): void
 }
@@ -40,7 +43,7 @@ export interface Collection<T> {
    */
   readonly deletionWins?: true
   /** Which of the changes since the backup `vivim restore --merge` repeats. Required unless the merge rule implies it. */
-  readonly repeated?: RepeatRule<NoInfer<T>, RepeatBatch>
+  readonly repeated?: RepeatRule<NoInfer<T>, RepeatBatch, RepeatReader>
 }
 
 const declared: Collection<unknown>[] = []

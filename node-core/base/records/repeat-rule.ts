@@ -1,6 +1,7 @@
 /** How a collection declares what `vivim restore --merge` takes from the store that the backup replaces. */
 import type { z } from 'zod'
 import type { Api } from '../../contract/api/index.ts'
+import type { Did } from '../../contract/ids.ts'
 
 /** Completes a restriction through the API, as its owner. It runs once all collections' records are written. */
 export type FollowUp = (
@@ -28,5 +29,10 @@ type Reason =
  * - `'merged'`: the same, and records that the backup lacks are added.
  * - A function gets each record of the replaced store, and writes what must hold in the restored one.
  */
-export type RepeatRule<T, Batch> =
-  Reason | 'combined' | 'merged' | { repeat(batch: Batch, key: string, later: T): Promise<FollowUp | undefined> }['repeat']
+export type RepeatRule<T, Batch, Reader> =
+  | Reason
+  | 'combined'
+  | 'merged'
+  | {
+      repeat(batch: Batch, key: string, later: T, stores: { account: Did; replaced: Reader }): Promise<FollowUp | undefined>
+    }['repeat']

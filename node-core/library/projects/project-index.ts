@@ -20,6 +20,7 @@ import type { GroupInput, MemoryFacts, Origin } from './group-types.ts'
 import { type Links, linksOf } from './links.ts'
 import { type Arrival, beganOnBranch, type Changes, locate, type Visit } from './locate.ts'
 import { closeMemories, memoriesWithoutRule, readMemories } from './memories.ts'
+import { closedBeforeMerge, mergedClosures } from './merged-closures.ts'
 import { withPrivateImports } from './private-imports.ts'
 import {
   conversationChoices,
@@ -67,6 +68,9 @@ interface State {
   memories: Map<number, MemoryFacts>
   unsaved: Map<string, Repository>
   unsavedFolders: Map<string, FolderFacts>
+  closedBeforeMerge: Map<string, readonly string[]>
+  /** How many records `closedBeforeMerge` was made from. They are never deleted. */
+  closuresRead: number
   /** The records that `groups` was made from. */
   read: readonly unknown[]
   groups?: Groups
@@ -85,6 +89,8 @@ const emptyState = (): State => ({
   memories: new Map(),
   unsaved: new Map(),
   unsavedFolders: new Map(),
+  closedBeforeMerge: new Map(),
+  closuresRead: 0,
   read: [],
 })
 
@@ -99,7 +105,7 @@ const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<Read
 /** One lookup for all, because each read by a token checks them three times. */
 const projectRecords = (records: Records) =>
   records.cached(
-    [foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads, copyOriginals, uploaders],
+    [foundRepositories, projectSettings, privateAnswers, foundFolders, closedDownloads, copyOriginals, uploaders, mergedClosures],
     'together',
     () =>
       Promise.all([
@@ -110,6 +116,7 @@ const projectRecords = (records: Records) =>
         entriesOf(records, closedDownloads),
         entriesOf(records, copyOriginals),
         entriesOf(records, uploaders),
+        entriesOf(records, mergedClosures),
       ]),
   )
 
@@ -201,6 +208,25 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     return all.set(home, facts)
   }
 
+  /** Such a session counts as a copy whose original is gone, like one whose upload was deleted in this account. */
+  async function withMergedClosures(
+    account: AccountRef,
+    state: State,
+    copied: GroupInput['copied'],
+    closures: ReadonlyMap<string, Did>,
+    changed: readonly number[],
+  ): Promise<GroupInput['copied']> {
+    if (closures.size === 0) return copied
+    const selectAll = 'SELECT conversation FROM facet WHERE account = ?'
+    const locals =
+      closures.size === state.closuresRead
+        ? changed
+        : (await reader.all<{ conversation: number }>(selectAll, [account.id])).map(({ conversation }) => conversation)
+    for (const id of await closedBeforeMerge(context, account, closures, locals)) state.closedBeforeMerge.set(id, [])
+    state.closuresRead = closures.size
+    return new Map([...state.closedBeforeMerge, ...copied])
+  }
+
   async function refresh(account: AccountRef, state: State): Promise<Groups> {
     const records = context.records(account.did)
     const rows = await reader.all<{ conversation: number; changed: number }>(
@@ -212,10 +238,11 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [[saved, settings, answers, folders, downloads, copied, tokens], choices] = read
+    const [[saved, settings, answers, folders, downloads, recorded, tokens, closures], choices] = read
     const changed = rows.map(({ conversation }) => conversation)
     await readSessions(account.id, state, changed)
     await readMemories(deps.library(), account, state.memories, changed)
+    const copied = await withMergedClosures(account, state, recorded, closures, changed)
     const changes = await readHeads(account, state, new Map(rows.map(({ conversation, changed }) => [conversation, changed])))
     const known = new Map([...saved, ...state.unsaved])
     const { learned, unreadable } = await locate(deps.library(), account, deps.finderFor(account.did), known, changes)

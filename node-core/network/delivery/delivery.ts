@@ -297,6 +297,7 @@ export async function createDelivery(
     keepHomeRole: maintenance.keepHomeRole,
     send: outbox.send,
     sendGate: groups.sendGate,
+    heldBackup: groups.heldBackup,
     resume: outbox.queue.resume,
     cancel: outbox.cancel,
     failUnconfirmed: outbox.failUnconfirmed,

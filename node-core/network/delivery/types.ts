@@ -183,6 +183,7 @@ export interface Extension {
   readonly carrier?: Carrier
   readonly sendGate?: SendGate
   readonly groupOfEarlier?: GroupOfEarlier
+  readonly heldBackup?: Messaging['heldBackup']
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
@@ -214,6 +215,8 @@ export interface SendOptions {
   readonly stream?: string
   /** Marks a deletion whose kind is not `protective`. It passes the send gate, and is kept however long its recipient stays away. */
   readonly lasting?: boolean
+  /** When the text was written, if this message is a later copy. A restore holds copies of text that is older than its backup. */
+  readonly written?: number | undefined
   /** An urgent or lasting message is always a `removal`. */
   readonly purpose?: Purpose | undefined
   /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
@@ -267,7 +270,9 @@ export interface Messaging extends Pick<OwnComputers, 'otherComputers'> {
   recipients(account: Did, ids: readonly string[]): Promise<Recipients>
   readonly repair: Repair
   readonly sendGate: SendGate
-  /** Offers the messages that wait for a member list to the send gate again. */
+  /** The time of the restored backup, until the user has confirmed what it brought back. */
+  heldBackup(account: Did): Promise<number | undefined>
+  /** Tries the messages again that wait for a member list, or for the confirmation of a restore. */
   resume(account: Did): Promise<void>
   /** Whether `who` uses mailboxes and had no direct connection lately. A user's action must not wait for them. */
   seemsOffline(account: Did, who: ActorId): Promise<boolean>

@@ -5,10 +5,12 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isHeldFor } from '../../network/delivery/index.ts'
 import { pairScope } from '../reconcile/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { replyMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
+import { messagesOf } from './reply-copies.ts'
 import { noteReply, type Threads } from './threads.ts'
 
 /** A tombstone needs no signature, because both the writer and the post's author may delete a reply. */
@@ -36,6 +38,8 @@ export function reconcileReplies(deps: FeedDeps, posts: Posts, threads: Threads)
       if (removed) return Buffer.from(TOMBSTONE + id)
       const reply = await responses.get(account, id)
       if (!reply || (await deps.people.isBlocked(account, peer))) return undefined
+      if (await isHeldFor(deps.context.records(account), await sharing.heldBackup(account), messagesOf(reply), peer))
+        return undefined
       const circle = reply.author === account && (await posts.find(account, reply.post.id))?.post.circle
       return !circle || (await deps.delivery.sendGate.verdict(account, circle.id, peer)) === 'send' ? reply.proof : undefined
     },

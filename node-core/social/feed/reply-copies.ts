@@ -28,7 +28,8 @@ export async function recipientsOf(
 }
 
 /** The messages in the outbox that carry an own reply or its edit. */
-export const messagesOf = ({ firstQueued, queued }: StoredReply): string[] => [firstQueued ?? [], queued ?? []].flat()
+export const messagesOf = ({ firstQueued, queued }: Pick<StoredReply, 'firstQueued' | 'queued'>): string[] =>
+  [firstQueued ?? [], queued ?? []].flat()
 
 /** The Fediverse accounts that were sent a reply, even if they no longer follow, or that may have fetched it with its thread. */
 export async function fediverseHolders(deps: FeedDeps, account: Did, reply: StoredReply): Promise<string[]> {

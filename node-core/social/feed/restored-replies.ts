@@ -1,5 +1,5 @@
 /** The account's public replies have pages of their own. Those from a backup wait for the same confirmation as its shares. */
-import type { restoredLinks } from '../../contract/api/social/restored-links.ts'
+import { holdsMoreThanLinks, type restoredLinks } from '../../contract/api/social/restored-links.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { awaitsConfirmation } from '../sharing/index.ts'
@@ -18,10 +18,8 @@ export function restoredReplies({ context, sharing }: Pick<FeedDeps, 'context' |
     return (await records.getMany(loggedResponses, all)).filter((one) => one?.body).length
   }
   context.problems.derive(async (account) =>
-    // Sharing lists the problem itself if it has posts that wait.
-    (await count(account)) > 0 && (await sharing.restoredShares(account)).items.every(({ link }) => link)
-      ? [{ kind: 'posts-restored' }]
-      : [],
+    // Sharing lists the problem itself if anything else waits.
+    (await count(account)) > 0 && !holdsMoreThanLinks(await sharing.restoredShares(account)) ? [{ kind: 'posts-restored' }] : [],
   )
   const handlers: Handlers<Pick<typeof restoredLinks, 'shares.restored-links'>> = {
     'shares.restored-links': async (_, { account }) => ({

@@ -299,11 +299,13 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       const pin = await outcomeUpdate(deps, account, post)
       const reactions = await responses.reactions(account, post.id)
       const answer = { post: post.id, ...pin, replies: [] as Relayed[], deleted, ...reactions }
+      // A restored reply that the asker lacks may have been deleted before it reached them.
+      const backup = (await sharing.heldBackup(account, post.id)) ?? -1
       let size = 0
       for (const reply of await responses.replies(account, post.id)) {
         if (
           !isShareable(post, reply) ||
-          reply.revision <= (have.get(reply.id) ?? -1) ||
+          reply.revision <= Math.max(backup, have.get(reply.id) ?? -1) ||
           (await people.isBlocked(account, reply.author))
         )
           continue

@@ -176,7 +176,7 @@ export function createMembership(
     states.set(account, { time, holds: holds ?? earlier, doubts, present, isNew: true })
   }
 
-  delivery.extend({ sendGate: createSendGate(context, delivery, sources, holdOn) })
+  delivery.extend({ sendGate: createSendGate(context, delivery, sources, holdOn), heldBackup: restores.heldBackup })
 
   return {
     recovery,

@@ -6,6 +6,9 @@ import { createLocks } from '../../util/lock.ts'
 import { MAX_HOLD_MS } from './list-state.ts'
 import type { Recovery } from './types.ts'
 
+/** `restoredLinkStates.held`, which a later feature defines. */
+const HELD = 3
+
 interface Restore {
   /** When the backup was made, or 0 after recovery from the phrase alone. */
   backup: number
@@ -43,6 +46,11 @@ export function createRestores(context: ContextWith<'clock' | 'storage'>) {
   return {
     recovery,
     close: (account: Did): void => void restores.delete(account),
+    async heldBackup(account: Did): Promise<number | undefined> {
+      if (!restores.has(account)) return undefined
+      const sql = `SELECT backup FROM restored WHERE account = ? AND backup > 0 AND links = ${HELD}`
+      return (await reader.get<Pick<Restore, 'backup'>>(sql, [context.accountOf(account).id]))?.backup
+    },
     async load(account: Did): Promise<void> {
       const row = await reader.get<Pick<Restore, 'backup' | 'started'> & { sealed: Uint8Array | null }>(
         'SELECT backup, started, sealed FROM restored WHERE account = ?',
@@ -55,9 +63,9 @@ export function createRestores(context: ContextWith<'clock' | 'storage'>) {
     async restart(account: Did, backup: number): Promise<void> {
       const started = clock.now()
       restores.set(account, { backup, started, done: new Set() })
-      // Its shares wait until the user has checked them, as after a restore. 3 is `restoredLinkStates.held`.
-      const sql = `INSERT INTO restored (account, backup, started, links) VALUES (?, ?, ?, 3)
-        ON CONFLICT (account) DO UPDATE SET backup = excluded.backup, started = excluded.started, sealed = NULL, links = 3`
+      // Its shares wait until the user has checked them, as after a restore.
+      const sql = `INSERT INTO restored (account, backup, started, links) VALUES (?, ?, ?, ${HELD})
+        ON CONFLICT (account) DO UPDATE SET backup = excluded.backup, started = excluded.started, sealed = NULL, links = ${HELD}`
       await exclusive(account, () => writer.execute([{ sql, parameters: [context.accountOf(account).id, backup, started] }]))
     },
     /** Notes the first start after a restore. */

@@ -1,25 +1,54 @@
 /** The records of the messages feature. None of them holds a ratchet secret. */
 
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { both, defineCollection, lastWriter, type Records } from '../../base/records/index.ts'
+import { both, type Collection, defineCollection, lastWriter, type Records } from '../../base/records/index.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
 import { chatCall, chatEvent, chatFile, chatNotShown } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Sources } from '../../contract/scope.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
-import { chatRule } from './merge.ts'
-import { numbers, union } from './numbers.ts'
+import { chatRule, withRemovalsOf } from './merge.ts'
+import { before, numbers, union } from './numbers.ts'
 import { chatSchema, type StoredChat } from './stored-chat.ts'
 import { content, departedId, type Roster, roster } from './wire.ts'
 
 export type { StoredChat }
-export const chatRecords = defineCollection({
+export const chatRecords: Collection<StoredChat> = defineCollection<StoredChat>({
   name: 'chats.chat',
   source: 'none',
   subject: { chat: 'key', messages: 'key' },
   schema: chatSchema,
   merge: chatRule,
-  repeated: 'member list',
+  async repeated(batch, chat, later, { account, replaced }) {
+    const restored = await batch.get(chatRecords, chat)
+    if (!restored) return undefined
+    const isCleared = later.cleared > restored.cleared
+    const next = {
+      ...withRemovalsOf(later, restored, account),
+      ...(isCleared && { cleared: later.cleared, clearedFrom: later.clearedFrom }),
+    }
+    if (!isDeepStrictEqual(next, restored)) batch.put(chatRecords, chat, next)
+    const messagesIn = async (records: Pick<typeof replaced, 'all'>, group: string) =>
+      (await records.all(messageRecords, group)).map(({ value }) => value)
+    const kept =
+      later.cleared > 0 ? [...(await messagesIn(replaced, chat)), ...(await messagesIn(replaced, unlistedGroup(chat)))] : []
+    // Otherwise friends would send again what was written between the backup and the deletion.
+    for (const key of isCleared ? othersIn(later, account).map((who) => numbersKey(chat, who)) : []) {
+      const deleted = before((await replaced.get(numberRecords, key)) ?? [], kept)
+      batch.put(numberRecords, key, union((await batch.get(numberRecords, key)) ?? [], deleted))
+    }
+    const [stored, keptIds] = [later.cleared > 0 ? await messagesIn(batch, chat) : [], new Set(kept.map(({ id }) => id))]
+    const deleted = stored.filter((message) => orderOf(message) <= later.cleared && !keptIds.has(message.id))
+    const hasLeft = later.state === 'left' && later.revision >= restored.revision && isLive(restored)
+    // Deleting a group leaves it, and the account may have been added again.
+    const isWhole = deleted.length > 0 && deleted.length === stored.length && (!isGroup(later) || hasLeft || !isLive(restored))
+    return async (call) => {
+      if (isWhole) return await call('chats.delete', { chat })
+      for (const { id: message } of deleted) await call('chats.delete-message', { chat, message })
+      return hasLeft && (await call('chats.leave', { chat }))
+    }
+  },
 })
 
 /** Callers share the result. */

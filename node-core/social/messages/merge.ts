@@ -62,3 +62,15 @@ export const chatRule: TrackingRule<StoredChat> = {
     }
   },
 }
+
+/** Repeats the removals of `later`, the replaced store's version. Its revision is not taken, so that members return later additions. */
+export function withRemovalsOf(later: StoredChat, restored: StoredChat, account: string): StoredChat {
+  const isRemoved = ({ id }: Member): boolean => id !== account && id !== restored.owner && !entryOf(later, id)
+  const removed = later.revision > restored.revision && !hasEnded(restored) ? restored.members.filter(isRemoved) : []
+  if (removed.length === 0) return restored
+  const members = restored.members.filter((member) => !removed.includes(member))
+  if (restored.owner !== account) return { ...restored, members }
+  // Someone may have been added again before their last removal.
+  const removedByMerge = [...(restored.removedByMerge ?? []), ...removed.map(({ id }) => ({ id, added: later.revision }))]
+  return { ...restored, members, removedByMerge }
+}

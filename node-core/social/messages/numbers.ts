@@ -64,3 +64,13 @@ export function* lacking(all: Numbers, series: string, last: number): Generator<
   }
   if (known.length < MAX_RANGES) while (next > 0) yield next--
 }
+
+/** In each series, the numbers below the first of `messages`. */
+export const before = (
+  all: Numbers,
+  messages: readonly { series?: string | undefined; number?: number | undefined }[],
+): Numbers =>
+  all.map(([series, known]) => {
+    const end = messages.reduce((end, one) => (one.series === series ? Math.min(end, one.number ?? end) : end), Infinity)
+    return [series, known.flatMap(([first, last]): Ranges => (first < end ? [[first, Math.min(last, end - 1)]] : []))]
+  })

@@ -21,7 +21,7 @@ import { positionOf } from './missed.ts'
 import type { Prekeys } from './prekeys.ts'
 import { canRead, needsPrekey } from './recipient-keys.ts'
 import type { Repair, Schedule } from './repair.ts'
-import { isFromBackup } from './restored.ts'
+import { announceMergedRemovals, isFromBackup } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { dataMessage, firstMessage, placeOf } from './wire.ts'
 
@@ -63,6 +63,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     const header = { ...placeOf(message), chat: message.chat, at: positionOf(turn), id: message.id, time: message.time }
     const options = {
       answers: piecesOf(message),
+      written: message.time,
       lasting: message.change?.kind === 'delete',
       group: isGroup(turn.chat) ? message.chat : null,
     }
@@ -105,6 +106,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
   }
 
   return async (turn, fresh) => {
+    await announceMergedRemovals(deps, turn)
     const { account, chat } = turn
     const recipients: Did[] = []
     const blocked: Did[] = []

@@ -9,7 +9,7 @@ import { Parked } from '../../network/delivery/index.ts'
 import type { Group, Membership } from '../membership/index.ts'
 import { allChats, chatRecords, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
-import { applyRoster } from './roster.ts'
+import { applyRoster, nextRevision } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { groupId, resendMessage, rosterStatement } from './wire.ts'
 
@@ -97,6 +97,17 @@ export async function restoreRoster(
     },
     async () => ({ ...roster, id, members, state: 'active', cleared: 0 }),
   )
+}
+
+/** Once the hold has ended, gives a merge's removals a revision of their own, so that the members hear of them. */
+export async function announceMergedRemovals(deps: MessagesDeps, turn: Turn): Promise<void> {
+  const { account, chat } = turn
+  const { removedByMerge } = chat
+  if (!removedByMerge || isFromBackup(deps, account, chat)) return
+  turn.chat = { ...chat, removedByMerge: undefined }
+  if (chat.owner !== account || !isLive(chat)) return
+  const members = chat.members.filter(({ id, added }) => !removedByMerge.some((one) => one.id === id && added <= one.added))
+  await applyRoster(turn, { ...turn.chat, members, revision: nextRevision(chat, deps.context.clock.now()) })
 }
 
 export function holdGroups(deps: MessagesDeps, withChatLock: WithChatLock, advance: (turn: Turn) => Promise<void>): void {

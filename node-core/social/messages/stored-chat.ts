@@ -14,6 +14,8 @@ export const chatSchema = roster.extend({
   cleared: time,
   /** The same for messages without a number: by sender, the time of the last one that was deleted. */
   clearedFrom: z.record(z.string(), time).optional(),
+  /** Members whom a restore's merge has removed, unless they were added after `added`. Friends may still return a roster with them. */
+  removedByMerge: z.array(z.object({ id: did, added: time })).optional(),
   /** Set by a merge of the owner's versions, until the members are sent the result. */
   isUnannounced: z.literal(true).optional(),
 })

@@ -26,6 +26,7 @@ export interface PeopleDeps {
     | 'extend'
     | 'seemsOffline'
     | 'answer'
+    | 'heldBackup'
     | 'http'
     | 'isHome'
     | 'lastHeard'

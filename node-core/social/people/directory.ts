@@ -12,8 +12,9 @@ import type { Person } from '../../contract/social/person.ts'
 import { answerMessage, type Delivery, inviterIn, isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { followers, following, keptProfiles, ownProfile, SELF } from './collections.ts'
+import { followers, following, keptProfiles } from './collections.ts'
 import { profileMessage, profileRequest } from './messages.ts'
+import { shownProfile } from './restore-hold.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
 import type { KnownProfile, RemoteProfile } from './types.ts'
 
@@ -34,7 +35,10 @@ interface Stored {
   checked: number
 }
 export interface DirectoryDeps {
-  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'seemsOffline' | 'isHome' | 'profileUrl'>
+  delivery: Pick<
+    Delivery,
+    'heldBackup' | 'on' | 'request' | 'requestLater' | 'resolve' | 'seemsOffline' | 'isHome' | 'profileUrl'
+  >
   fediverse: {
     profile(account: Did, actor: string): Promise<RemoteProfile>
     addressHost(actor: string, handle: string): Promise<string>
@@ -135,8 +139,7 @@ export function createDirectory(
 
   async function profile(account: Did, id: string): Promise<KnownProfile | undefined> {
     if (id === account) {
-      const { cached, get } = records(account)
-      const own = await cached([ownProfile], SELF, () => get(ownProfile, SELF))
+      const own = await shownProfile({ context, delivery }, account)
       return own && publicProfile(own, delivery.profileUrl())
     }
     return refreshed(account, id, await stored(account, id))

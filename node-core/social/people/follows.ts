@@ -46,7 +46,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     time: () => clock.now(),
     limits: () => ({ items: 10_000, bytes: Infinity }),
   })
-  const introduction = async (account: Did) => publicProfile(await requireProfile(records(account)), delivery.profileUrl())
+  const introduction = async (account: Did) => publicProfile(await requireProfile(deps, account), delivery.profileUrl())
 
   async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
     await records(account).update(async (batch) => {
@@ -172,7 +172,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
         await records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow: id }, [from]))
       throw new VivimError('forbidden')
     }
-    const { approveFollowers } = await requireProfile(records(account))
+    const { approveFollowers } = await requireProfile(deps, account)
     if (await declineAfterMove(account, from, id)) return
     if (body.profile) await directory.remember(account, from, body.profile)
     const known = await records(account).get(followers, from)

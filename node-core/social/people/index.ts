@@ -15,5 +15,6 @@ export {
   reportMessage,
   unfollowMessage,
 } from './messages.ts'
+export { isProfileHeld, storedProfile } from './restore-hold.ts'
 export { hostOf } from './rules.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'

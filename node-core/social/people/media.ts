@@ -11,10 +11,11 @@ import type { Download } from '../../contract/method.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
 import { avatarRequest } from './messages.ts'
+import { shownProfile, storedProfile } from './restore-hold.ts'
+import type { OwnProfile } from './types.ts'
 
 const MAX_FILE_BYTES = 8 * 1024 * 1024
 const MAX_DOWNLOADS = 64
@@ -60,8 +61,8 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
       return body
     })
 
-  async function ownAvatar(account: Did): Promise<Media> {
-    const avatar = (await records(account).get(ownProfile, SELF))?.avatar
+  async function ownAvatar(account: Did, profile: Promise<OwnProfile | undefined>): Promise<Media> {
+    const avatar = (await profile)?.avatar
     if (!avatar) throw new VivimError('not-found')
     return { bytes: await buffer(blobs.read(account, avatar.blob)), mime: avatar.mediaType }
   }
@@ -77,13 +78,16 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
     )
   }
 
-  delivery.answer(avatarRequest, async ({ account }) => ({ bytes: new Uint8Array((await ownAvatar(account)).bytes) }))
+  delivery.answer(avatarRequest, async ({ account }) => ({
+    bytes: new Uint8Array((await ownAvatar(account, shownProfile(deps, account))).bytes),
+  }))
 
   return {
     fetchMedia,
     trim: files.trim,
     async avatar(account: Did, id: string): Promise<Download> {
-      const { bytes, mime } = id === account ? await ownAvatar(account) : await remoteAvatar(account, id)
+      const { bytes, mime } =
+        id === account ? await ownAvatar(account, storedProfile(records(account))) : await remoteAvatar(account, id)
       if (mime === OPAQUE) throw new VivimError('unsupported-media-type')
       return { mediaType: mime, size: bytes.length, open: (range) => Readable.from([bytes.subarray(range?.start, range?.end)]) }
     },

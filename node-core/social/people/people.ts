@@ -75,7 +75,7 @@ export function createPeople(
     isBlocked,
     blocked: async (account) => [...(await keysOf(account, blocked))],
     isHidden,
-    requireProfile: (account) => requireProfile(records(account)),
+    requireProfile: (account) => requireProfile(deps, account),
     followers: async (account) => (await unblocked(account, followers)).filter(takesPublic),
     following: async (account) => (await unblocked(account, following, 'accepted')).filter(takesPublic),
     isFollower: async (account, id) => (await has(account, followers, id)) && !(await isBlocked(account, id)),
@@ -118,7 +118,7 @@ export function createPeople(
       return (await unblocked(account, followers)).filter(takesPrivate).filter((id) => followed.has(id))
     },
     beforeFollow: (listener) => void followListeners.push(listener),
-    introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.profileUrl()),
+    introduction: async (account) => publicProfile(await requireProfile(deps, account), delivery.profileUrl()),
     onFollower: follows.onFollower,
     handlers: {
       ...profile.handlers,

@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream'
 import { readImage } from '../../base/files/index.ts'
-import type { Records } from '../../base/records/index.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
 import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -15,16 +15,14 @@ import type { PeopleDeps } from './deps.ts'
 import { createHandles } from './handles.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { keepStatement, signRelation } from './recovery.ts'
+import { shownProfile, storedProfile } from './restore-hold.ts'
 import { personOf, publicProfile } from './rules.ts'
 import type { OwnProfile } from './types.ts'
 
 const PROFILE_STATEMENTS_PER_HOUR = 10
 
-const ownProfileIn = (records: Records): Promise<OwnProfile | undefined> =>
-  records.cached([ownProfile], SELF, () => records.get(ownProfile, SELF))
-
-export async function requireProfile(records: Records): Promise<OwnProfile> {
-  const profile = await ownProfileIn(records)
+export async function requireProfile(deps: PeopleDeps, account: Did): Promise<OwnProfile> {
+  const profile = await shownProfile(deps, account)
   if (!profile) throw new VivimError('profile-needed')
   return profile
 }
@@ -34,7 +32,7 @@ export function createProfile(deps: PeopleDeps) {
   const { delivery } = deps
   const accountByHandle = createHandles(deps)
   const exclusive = createLocks()
-  const profileOf = (account: Did) => ownProfileIn(records(account))
+  const profileOf = (account: Did) => shownProfile(deps, account)
   const counts = async (account: Did) => ({
     followers: await records(account).count(followers),
     following: await records(account).count(following, 'accepted'),
@@ -46,6 +44,15 @@ export function createProfile(deps: PeopleDeps) {
     return { ...person, username, bio, approveFollowers, discoverable, indexable, ...(await counts(account)) }
   }
 
+  async function announce(batch: RecordBatch, account: Did, profile: OwnProfile): Promise<void> {
+    const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
+    const to = [...new Set(contacts.map(({ key }) => key))]
+    if (to.length === 0) return
+    const shown = publicProfile(profile, delivery.profileUrl())
+    const proof = await signRelation(deps, account, { relation: 'profile', who: account, profile: shown })
+    delivery.send(batch, account, profileMessage, { ...shown, proof }, to)
+  }
+
   async function save(account: Did, change: (before: OwnProfile) => OwnProfile): Promise<Profile> {
     const saved = await records(account).update(async (batch) => {
       const empty = { handle: '', name: '', bio: '', approveFollowers: false, created: clock.now(), updated: 0 }
@@ -54,12 +61,7 @@ export function createProfile(deps: PeopleDeps) {
       if (!profile.handle) throw new VivimError('bad-request', 'A new profile needs a handle.')
       batch.put(ownProfile, SELF, profile)
       await delivery.activate(batch, account)
-      const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
-      const to = [...new Set(contacts.map(({ key }) => key))]
-      if (to.length === 0) return profile
-      const shown = publicProfile(profile, delivery.profileUrl())
-      const proof = await signRelation(deps, account, { relation: 'profile', who: account, profile: shown })
-      delivery.send(batch, account, profileMessage, { ...shown, proof }, to)
+      await announce(batch, account, profile)
       return profile
     })
     return await view(account, saved)
@@ -72,12 +74,12 @@ export function createProfile(deps: PeopleDeps) {
   })
 
   delivery.answer(profileRequest, async ({ account }) =>
-    publicProfile(await requireProfile(records(account)), delivery.profileUrl()),
+    publicProfile(await requireProfile(deps, account), delivery.profileUrl()),
   )
 
   const handlers = {
     async 'profile.get'(_, { account }) {
-      const profile = await profileOf(account)
+      const profile = await storedProfile(records(account))
       return { profile: profile ? await view(account, profile) : null }
     },
     'profile.set': ({ handle, name, bio, approveFollowers, discoverable, indexable }, { account }) =>
@@ -98,16 +100,21 @@ export function createProfile(deps: PeopleDeps) {
         return saved
       }),
     async 'profile.set-avatar'(_, { account, body }) {
-      await requireProfile(records(account))
+      await requireProfile(deps, account)
       const image = await readImage(body.bytes, MAX_AVATAR_BYTES, 'A profile picture can be at most 512 KiB.')
       const { id: blob } = await blobs.put(account, Readable.from([image.bytes]))
       return await save(account, (before) => ({ ...before, avatar: { blob, mediaType: image.mime } }))
     },
     async 'profile.remove-avatar'(_, { account }) {
-      await requireProfile(records(account))
+      await requireProfile(deps, account)
       return await save(account, (before) => ({ ...before, avatar: undefined }))
     },
   } satisfies Partial<Handlers<typeof people>>
 
-  return { profileOf, accountByHandle, counts, handlers }
+  async function announceProfile(account: Did): Promise<void> {
+    const profile = await requireProfile(deps, account)
+    await records(account).update((batch) => announce(batch, account, profile))
+  }
+
+  return { profileOf, announceProfile, accountByHandle, counts, handlers }
 }

@@ -75,7 +75,18 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
       if (isFree && (own?.updated ?? 0) < profile.updated) {
         // The lost profile may have required approval for followers, so the recovered one does.
         const { name, bio, updated } = profile
-        batch.put(ownProfile, SELF, { approveFollowers: true, created: time, ...own, handle: profile.handle, name, bio, updated })
+        // The picture may have been removed or replaced since the backup.
+        const avatar = own?.avatar?.blob === profile.avatar ? own?.avatar : undefined
+        batch.put(ownProfile, SELF, {
+          approveFollowers: true,
+          created: time,
+          ...own,
+          handle: profile.handle,
+          name,
+          bio,
+          avatar,
+          updated,
+        })
       }
       if (relation === 'profile' || (await batch.get(blocked, peer))) return
       if (relation === 'following') batch.put(following, peer, { state: 'accepted', follow })

@@ -19,12 +19,10 @@ import { personOf } from './rules.ts'
 
 const PEOPLE_PER_STEP = 16
 
-export function relationHandlers(
-  { context: { records }, delivery, notifications, reconcile }: PeopleDeps,
-  directory: Directory,
-  follows: Follows,
-  requests: Requests,
-) {
+export function relationHandlers(deps: PeopleDeps, directory: Directory, follows: Follows, requests: Requests) {
+  const { delivery, notifications, reconcile } = deps
+  const { records } = deps.context
+
   async function detailsOfAll(account: Did, ids: readonly string[]): Promise<PersonDetails[]> {
     const { getMany } = records(account)
     const [followed, followedBy, mutes, blocks] = await Promise.all([
@@ -56,7 +54,7 @@ export function relationHandlers(
   const change =
     (apply: (batch: RecordBatch, account: Did, id: string) => void | Promise<void>, find = directory.other) =>
     async ({ who }: { who: string }, { account }: { account: Did }): Promise<PersonDetails> => {
-      await requireProfile(records(account))
+      await requireProfile(deps, account)
       const id = await find(account, who)
       await records(account).update((batch) => apply(batch, account, id))
       if (await records(account).get(blocked, id)) await requests.dropFrom(account, id)
@@ -73,7 +71,7 @@ export function relationHandlers(
     },
     'people.get': ({ person }, { account }) => details(account, person),
     async 'people.lookup'({ who }, { account }) {
-      await requireProfile(records(account))
+      await requireProfile(deps, account)
       return await details(account, await directory.resolve(account, who, true))
     },
     'people.follow': change(async (batch, account, id) => {

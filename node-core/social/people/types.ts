@@ -57,9 +57,12 @@ export interface Relation {
 
 /** Every `id` is an actor id. Only `resolve` waits for the network. */
 export interface People {
+  /** As others may see it: see `restore-hold.ts`. */
   profileOf(account: Did): Promise<OwnProfile | undefined>
   /** Error: `profile-needed`. */
   requireProfile(account: Did): Promise<OwnProfile>
+  /** Sends the unchanged profile to the account's contacts, for those who saw only its handle during a restore's hold. */
+  announceProfile(account: Did): Promise<void>
   /** The local account with this handle, ignoring case. */
   accountByHandle(handle: string): Promise<Did | undefined>
   /** Resolves handle@host, a DID, an actor URL or an invite link, and stores the profile. Error: `not-found`. */

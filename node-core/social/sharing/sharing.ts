@@ -174,7 +174,10 @@ export function createSharing(
       return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }
     },
     restoredShares: (account) => restoredShares(deps, account),
-    heldBackup: (account) => heldBackup(deps, account),
+    heldBackup: async (account, id) => {
+      const backup = await heldBackup(deps, account)
+      return backup && id && !(await loadAccess(deps, account, id))?.isOnRestoreHold ? undefined : backup
+    },
     async requireNotHeld(account, id, who) {
       const access = await loadAccess(deps, account, id)
       if (access && (await isHeldFrom(deps, access, who))) throw awaitsConfirmation()

@@ -20,8 +20,8 @@ export interface Sharing extends PostEvents, Pick<PostReader, 'open'> {
   /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
   restoredShares(account: Did): Promise<RestoredShares>
-  /** When the restored backup was made, until the user has confirmed what it brought back. */
-  heldBackup(account: Did): Promise<number | undefined>
+  /** When the restored backup was made, until the user has confirmed what it brought back. With `share`: only while that is held. */
+  heldBackup(account: Did, share?: string): Promise<number | undefined>
   /** Error: `unavailable` if `who` would be a new reader of an own share that a restore brought back. */
   requireNotHeld(account: Did, id: string, who: ActorId): Promise<void>
   /** The people who were sent an own share and may still view it. Safe inside a batch. */

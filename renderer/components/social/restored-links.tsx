@@ -1,7 +1,7 @@
 /** Asks about the shares that a restore brought back. */
 
 import { Link } from 'wouter'
-import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
+import { needsConfirmation, restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
@@ -14,7 +14,7 @@ export function RestoredLinks() {
   const text = useText()
   const { data } = useRead(restoredLinks['shares.restored-links'], {})
   const warnOfLinks = useOpenLinksWarning()
-  if (!data?.items.length && !data?.replies) return null
+  if (!data || !needsConfirmation(data)) return null
   return (
     <PageSection title={text('restore.links')}>
       <p>{text('restore.links.closed')}</p>
@@ -32,6 +32,12 @@ export function RestoredLinks() {
         </div>
       ))}
       {!!data.replies && <p>{text('restore.links.replies', { count: data.replies })}</p>}
+      {!!data.messages && <p>{text('restore.links.messages', { count: data.messages })}</p>}
+      {data.profile && (
+        <p>
+          <Link href="/profile">{text('restore.links.profile')}</Link>
+        </p>
+      )}
       <div>
         <ActionButton
           kind="primary"

@@ -156,6 +156,7 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
         steps.push(`${restorer.name} restore`)
         model.noteRestored(restorer)
         await restorer.restore(backup, phrases[machines.indexOf(restorer)] ?? '')
+        await restorer.call('shares.keep-links', {})
         restorer.hasChanged = true
         await world.quiet()
         if (restorer === owner) await model.noteLostMembers(owner)

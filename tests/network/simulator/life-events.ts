@@ -80,6 +80,7 @@ async function laptopIsRestored(life: Life): Promise<void> {
   await restored.restore(backup, life.phrase)
   life.restored.add(restored)
   await restored.call('devices.revoke', { device })
+  await restored.call('shares.keep-links', {})
   await settle(life)
   for (const machine of life.computers) await checkNow(life, machine)
   await decide(life.pick(life.computers), 'keep')
@@ -151,6 +152,7 @@ async function folderIsRolledBack(life: Life): Promise<void> {
   for (const machine of [cy, desktop]) await checkNow(life, machine)
   if (!closedBefore.has('member'))
     assert((await problemsOn(desktop)).includes('rolled-back'), 'Untrue: the desktop says nothing of the roll-back')
+  await visit(life, desktop, () => desktop.call('shares.keep-links', {}))
 }
 
 /** Both copies stay on until they warn. Ada then pairs them, or stops one. */

@@ -194,6 +194,7 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
     steps.push(`${machine.name} restore`)
     restored.add(machine)
     await machine.restore(backup, phrases[machines.indexOf(machine)] ?? '')
+    await machine.call('shares.keep-links', {})
     for (const post of posts) {
       if (post.author === machine && post.kind === 'exception') post.isLost = !(await stateOf(post))
       post.readers.delete(machine)

@@ -88,6 +88,7 @@ export async function runSecrecySchedule({ images, phrases }: PreparedComputers,
     backup: { image: Image; step: number; phrase: string; device: string },
   ): Promise<void> {
     await machine.restore(backup.image, backup.phrase)
+    await machine.call('shares.keep-links', {})
     if (machine === laptop) await machine.call('devices.revoke', { device: backup.device as never })
     // What only the lost disk held is gone.
     written = written.filter(({ writer, step }) => writer !== machine || step <= backup.step)

@@ -206,6 +206,7 @@ export async function runVisitSchedule(
         restored = restorer
         for (const model of [posts, chats, anonymousPosts]) model?.noteRestored(restorer)
         await restorer.restore(backup, phrases[machines.indexOf(restorer)] ?? '')
+        await restorer.call('shares.keep-links', {})
       }
       const isRemoval = anonymous && step === backupAt + 1
       const machine = step === restoreAt || isRemoval ? restorer : plan.pick([owner, ...machines])

@@ -1,5 +1,5 @@
 /** `vivim share --link-host`. */
-import type { restoredLinks } from '../../../contract/api/social/restored-links.ts'
+import { needsConfirmation, type RestoredShares } from '../../../contract/api/social/restored-links.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import type { webLinks } from '../../../contract/api/social/web-links.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
@@ -89,12 +89,15 @@ export function unreadableLines({ unreadable }: Output<(typeof webLinks)['web-li
   return [`VIVIM could not read ${pluralize(unreadable.count, 'comment')}.${where}`]
 }
 
-export function restoredLinkLines({ items, replies = 0 }: Output<(typeof restoredLinks)['shares.restored-links']>): string[] {
-  if (items.length + replies === 0) return ['No restored share waits for a check.']
+export function restoredLinkLines(restored: RestoredShares): string[] {
+  const { items, replies = 0, messages = 0, profile } = restored
+  if (!needsConfirmation(restored)) return ['No restored share waits for a check.']
   return [
     'The backup does not know what you revoked or corrected later, so these get no new readers, and their links and pages stay closed:',
     ...items.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
     ...(replies > 0 ? [`  Your public replies: ${replies}`] : []),
+    ...(messages > 0 ? [`  Posts and messages that were still queued: ${messages}`] : []),
+    ...(profile ? ['  The name, bio and picture of your profile'] : []),
     'Close one with “vivim share revoke ID”. Then confirm the others with “vivim share restored --keep”.',
   ]
 }

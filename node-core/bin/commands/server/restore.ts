@@ -7,6 +7,7 @@ import type { Restored } from '../../../app/restore/restore.ts'
 import { changeSettings } from '../../../config/change-settings.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
 import { BACKUP_FOLDER } from '../../../contract/api/backups.ts'
+import { needsConfirmation } from '../../../contract/api/social/restored-links.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -76,7 +77,7 @@ export const restoreCommand = command({
     }
     terminal.say(missing)
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
-    for (const line of links?.items[0] || links?.replies ? restoredLinkLines(links) : []) terminal.say(line)
+    for (const line of links && needsConfirmation(links) ? restoredLinkLines(links) : []) terminal.say(line)
     if (!links) terminal.say('Earlier shares get no new readers until you check them with “vivim share restored”.')
     if (phones.length > 0) terminal.say(PHONES_REFUSED)
     for (const { did, name } of phones) terminal.say(`  ${did}  ${oneLine(name)}`)

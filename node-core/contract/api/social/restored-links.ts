@@ -14,8 +14,14 @@ const restoredShares = z.object({
   next: z.null(),
   closed: z.boolean().describe('True until then: this node gives none of them to a new reader.'),
   replies: count.optional().describe('How many of your public replies wait with them.'),
+  messages: count.optional().describe('How many messages that were queued in the backup are not sent yet.'),
+  profile: z.boolean().optional().describe('Whether your name, bio and picture are withheld.'),
 })
 export type RestoredShares = z.output<typeof restoredShares>
+
+export const holdsMoreThanLinks = ({ items, replies, messages, profile }: RestoredShares): boolean =>
+  Boolean(replies || messages || profile) || items.some(({ link }) => !link)
+export const needsConfirmation = (restored: RestoredShares): boolean => restored.items.length > 0 || holdsMoreThanLinks(restored)
 
 export const restoredLinks = defineMethods({
   'shares.restored-links': {
@@ -28,7 +34,7 @@ export const restoredLinks = defineMethods({
   'shares.keep-links': {
     ...ofOwner,
     http: 'POST /api/v1/restored-links/keep',
-    summary: 'Confirms that the restored shares and links which you have not revoked may get new readers.',
+    summary: 'Confirms that the restored shares, links, queued messages and profile may get new readers.',
     output: nothing,
   },
 })

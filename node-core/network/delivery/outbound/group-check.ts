@@ -1,13 +1,14 @@
 /** Passes each queued message through the send gate, which `social/membership` provides. */
 import { z } from 'zod'
 import type { Did } from '../../../contract/ids.ts'
-import type { Extension, GroupOfEarlier, SendGate, Verdict } from '../types.ts'
+import type { Delivery, Extension, GroupOfEarlier, SendGate, Verdict } from '../types.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import type { ActorId } from '../wire/message.ts'
 import type { Message } from './outbox-records.ts'
 
 export interface GroupCheck {
   readonly sendGate: SendGate
+  readonly heldBackup: Delivery['heldBackup']
   /** `isRepeat`: the message has left for this recipient before. */
   check(account: Did, to: ActorId, message: Message, isRepeat: boolean): Promise<Verdict>
   extend(extension: Extension): void
@@ -21,10 +22,13 @@ export function createGroupCheck(): GroupCheck {
     isSettled: async () => false,
   }
   let groupOfEarlier: GroupOfEarlier | undefined
+  let heldBackup: Extension['heldBackup']
   return {
     sendGate,
+    heldBackup: async (account) => await heldBackup?.(account),
     extend(extension) {
       Object.assign(sendGate, extension.sendGate)
+      heldBackup ??= extension.heldBackup
       groupOfEarlier ??= extension.groupOfEarlier
     },
     async check(account, to, { group: named, lasting, type, body }, isRepeat) {

@@ -8,6 +8,8 @@ const messageSchema = z.object({
   id: z.string(),
   type: z.string(),
   time,
+  /** When its text was written, if the message is a later copy. */
+  written: time.optional(),
   body: anyBytes,
   to: z.array(z.string()),
   stream: z.string().optional(),

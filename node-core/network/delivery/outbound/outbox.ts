@@ -22,6 +22,7 @@ import { isFinal } from './failures.ts'
 import type { GroupCheck } from './group-check.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
 import { type Attempt, createQueue, type MailboxUse, type Queue } from './queue.ts'
+import { isHeldByRestore } from './restore-hold.ts'
 import type { QueuedMessage, QueueRow, Target } from './rows.ts'
 import type { Sender } from './sender.ts'
 import { correctFailure, forgetResults, recipientsOf, saveResults } from './tracking.ts'
@@ -99,7 +100,7 @@ function splitRecipients(recipients: readonly ActorId[], given: Groups = null): 
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { role, contacts, sender, groups: { check }, tasks, grew }: OutboxDeps,
+  { role, contacts, sender, groups: { check, heldBackup }, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
@@ -142,7 +143,7 @@ export function createOutbox(
     const name = account + key + to
     const verdict = await check(account, to, message, use !== 'needed' || askedFor.has(name))
     if (verdict === 'drop') throw new VivimError('not-a-member')
-    if (verdict === 'wait') return 'held'
+    if (verdict === 'wait' || isHeldByRestore(message, await heldBackup(account))) return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
     const purpose = message.urgent || message.lasting ? 'removal' : use === 'timed' ? 'repair' : purposes.get(id)
     // The recipient asks for what it lacks, so a large message is not mailed again on a timer.
@@ -192,7 +193,9 @@ export function createOutbox(
     const revokes = message?.lasting === true
     const bridged = recipients.find((to) => !isDid(to))
     const subject = message && bridged ? sender.subjectOf(account, bridged, message) : undefined
-    return { key, time, stream, urgent, lasting: urgent || revokes, revokes, subject, targets }
+    // New messages must not wait behind a held one.
+    const prefix = message && isHeldByRestore(message, await heldBackup(account)) ? 'held ' : ''
+    return { key, time, stream: prefix + stream, urgent, lasting: urgent || revokes, revokes, subject, targets }
   }
 
   function expanded(account: Did, messages: readonly QueuedMessage[]): void {
@@ -354,7 +357,7 @@ export function createOutbox(
     send(batch, account, kind, value, recipients, ...[options]: [(SendOptions & { group?: Groups })?]) {
       const { type, schema, urgent, optional, tracked } = kind
       const lasting = options?.lasting || kind.allowance === 'protective' || undefined
-      const flags = { urgent, optional, tracked, counted: tracked, lasting }
+      const flags = { urgent, optional, tracked, counted: tracked, lasting, written: options?.written }
       const stream = options?.stream ?? kind.stream?.(value, account)
       const answers = options?.answers?.map(encodeRequest)
       const files = answers?.length ? account + listName(answers) : undefined

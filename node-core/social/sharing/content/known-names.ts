@@ -2,6 +2,7 @@
 import type { Did } from '../../../contract/ids.ts'
 import type { KnownNames } from '../../../library/redaction/index.ts'
 import { mapInSteps } from '../../../util/in-steps.ts'
+import { storedProfile } from '../../people/index.ts'
 import { nameAnswersOf } from '../store/hidden-words.ts'
 import type { ContentServices } from './services.ts'
 
@@ -18,7 +19,7 @@ export async function knownNames(
 ): Promise<KnownNames> {
   const { people, identityOf } = deps
   const [profile, { login, names }, following, answers] = await Promise.all([
-    people.profileOf(account),
+    storedProfile(deps.context.records(account)),
     identityOf(account),
     people.following(account),
     nameAnswersOf(deps, account),

@@ -85,6 +85,8 @@ export function createTakeBack(deps: ReceivingServices, publish: Publish, files:
     batch: RecordBatch,
   ): Promise<void> {
     const before = await batch.get(progresses, share.id)
+    // The backup's version may still be queued. Those who lack the post get the later version by catching up.
+    for (const message of before && !before.returned ? before.messages : []) await deps.delivery.cancel(batch, message)
     const { policy } = share
     const rosters = (await Promise.all(policy.circles.map((id) => deps.circles.roster(account, id)))).flatMap((one) => one ?? [])
     const progress: Progress = {

@@ -1,6 +1,6 @@
 /** Lists the shares that a restore brought back, and ends their hold. See `store/restore-hold.ts`. */
 import { withAllowance } from '../../../base/allowance.ts'
-import type { restoredLinks } from '../../../contract/api/social/restored-links.ts'
+import { holdsMoreThanLinks, type restoredLinks } from '../../../contract/api/social/restored-links.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { restoredLinkStates } from '../../reconcile/index.ts'
 import { progresses } from '../store/collections.ts'
@@ -12,20 +12,22 @@ import type { SendingServices } from './services.ts'
 /** How many public posts a new follower gets. */
 export const POSTS_FOR_NEW_FOLLOWER = 10
 
-export function restoredShareHandlers(deps: Pick<SendingServices, 'context'>): Handlers<typeof restoredLinks> {
+export function restoredShareHandlers(
+  deps: Pick<SendingServices, 'context' | 'delivery' | 'people'>,
+): Handlers<typeof restoredLinks> {
   const { accountOf, changes, problems, records } = deps.context
   problems.derive(async (account) => {
-    const { items } = await restoredShares(deps, account)
+    const restored = await restoredShares(deps, account)
     return [
-      ...items.flatMap(({ id, title, link }) => (link ? { kind: 'links-restored' as const, subject: title ?? id } : [])),
-      ...(items.some(({ link }) => !link) ? [{ kind: 'posts-restored' as const }] : []),
+      ...restored.items.flatMap(({ id, title, link }) => (link ? { kind: 'links-restored' as const, subject: title ?? id } : [])),
+      ...(holdsMoreThanLinks(restored) ? [{ kind: 'posts-restored' as const }] : []),
     ]
   })
 
   return {
     'shares.restored-links': (_, { account }) => restoredShares(deps, account),
     async 'shares.keep-links'(_, { account }) {
-      const { items } = await restoredShares(deps, account)
+      const { items, profile } = await restoredShares(deps, account)
       await withAllowance('protective', () =>
         records(account).update(async (batch) => {
           const sql = `UPDATE restored SET links = ${restoredLinkStates.checked} WHERE account = ?`
@@ -38,7 +40,9 @@ export function restoredShareHandlers(deps: Pick<SendingServices, 'context'>): H
           if (items.length > 0) signAgainAfterRevocations(batch, progresses)
         }),
       )
-      changes.announce(account, [{ kind: 'account' }])
+      await deps.delivery.resume(account)
+      if (profile) await withAllowance('protective', () => deps.people.announceProfile(account))
+      changes.announce(account, [{ kind: 'account' }, { kind: 'person' }])
       return {}
     },
   }

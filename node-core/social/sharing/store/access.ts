@@ -9,6 +9,7 @@ import { takesPrivate } from '../../../contract/social/actor-kind.ts'
 import { type ConsentAnswer, type Permissions, rolePermissions } from '../../../contract/social/policy.ts'
 import type { PackageRef, StoredPost } from '../../../contract/social/post.ts'
 import { scopedId } from '../../../crypto/scoped-id.ts'
+import { isHeldFor } from '../../../network/delivery/index.ts'
 import type { Roster } from '../../circles/index.ts'
 import { readersPermissions } from '../rules/copy-limits.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from '../rules/policy.ts'
@@ -16,7 +17,7 @@ import type { Progress } from '../rules/progress.ts'
 import type { Snapshot, StoredShare } from '../rules/share-record.ts'
 import { whyWithheld } from './check-before-leaving.ts'
 import { awaitingMembers, blockExceptions, consentHistories, progresses, sentPages, shares, viewCounts } from './collections.ts'
-import { awaitsConfirmation, isOnRestoreHold } from './restore-hold.ts'
+import { awaitsConfirmation, heldBackup, isOnRestoreHold } from './restore-hold.ts'
 import type { AccessServices, StoreServices } from './services.ts'
 
 export interface Access {
@@ -81,15 +82,18 @@ export function requireApplied({ unapplied }: StoredShare): void {
   if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
-/** Whether a restore's hold keeps the share from `who` (undefined: anonymous), because they were not sent it before the backup. */
+/** Whether a restore's hold keeps the share from `who` (undefined: anonymous), because it had not reached them before the backup. */
 export async function isHeldFrom(
   { context }: Pick<StoreServices, 'context'>,
   access: Access,
   who: string | undefined,
 ): Promise<boolean> {
   if (!access.isOnRestoreHold || who === access.account) return false
-  const pages = who === undefined ? [] : await context.records(access.account).all(sentPages, access.share.id)
-  return !pages.some(({ value }) => value.recipients.some(([id]) => id === who))
+  if (who === undefined) return true
+  const records = context.records(access.account)
+  const pages = await records.all(sentPages, access.share.id)
+  if (!pages.some(({ value }) => value.recipients.some(([id]) => id === who))) return true
+  return await isHeldFor(records, await heldBackup({ context }, access.account), access.progress.messages, who)
 }
 
 /** The blocked people, whom a new share excludes permanently. */

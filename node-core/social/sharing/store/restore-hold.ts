@@ -6,6 +6,8 @@
 import type { RestoredShares } from '../../../contract/api/social/restored-links.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { messagesHeldByRestore } from '../../../network/delivery/index.ts'
+import { isProfileHeld, storedProfile } from '../../people/index.ts'
 import { restoreOf } from '../../reconcile/index.ts'
 import type { Progress } from '../rules/progress.ts'
 import type { StoredShare } from '../rules/share-record.ts'
@@ -61,5 +63,8 @@ export async function restoredShares(deps: Deps, account: Did): Promise<Restored
       ? { id, created, title: titleOf(share) ?? null, link, public: policy.public }
       : []
   })
-  return { items, next: null, closed: true }
+  const backup = restore.isHeld ? restore.backup : undefined
+  const messages = new Set((await messagesHeldByRestore(records(account), backup)).map(({ id }) => id)).size
+  const profile = await storedProfile(records(account))
+  return { items, next: null, closed: true, messages, profile: profile !== undefined && isProfileHeld(profile, backup) }
 }

@@ -79,6 +79,7 @@ export interface StoreServices extends AccessServices {
     | 'requestEach'
     | 'hasReplies'
     | 'requestLater'
+    | 'resume'
     | 'send'
     | 'sendGate'
     | 'sign'
