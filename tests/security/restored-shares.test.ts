@@ -169,8 +169,11 @@ describe('what was still queued in the backup', () => {
     await settled(ada, bo)
     await bo.stop()
     await ada.call('feed.reply', { id, text: 'Queued' })
+    const { device } = ada.context.accountOf(ada.did)
     await using backup = await backUp(ada)
     await restore(ada, backup)
+    // The lost computer has signed the reply, which is therefore signed again.
+    if (author === 'bo') await ada.call('devices.revoke', { device })
     await meet(ada, bo)
     expect([await replyTexts(bo, id), await problems(ada)]).toEqual([[], 1])
     await confirm(ada)

@@ -162,6 +162,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       const [before, post] = [await responses.get(account, id), (await posts.find(account, postId))?.post]
       if (!isReply(before) || !before.proof || !post || !isDid(post.author) || isPhoneThread(before)) return
       if (await delivery.isStillSigned(account, before.proof)) return
+      // A new revision of a restored reply would outrank its later deletion. Confirming the restore runs this again.
+      if (before.revision <= ((await deps.sharing.heldBackup(account)) ?? 0)) return
       const revision = Math.max(clock.now(), before.revision + 1)
       const reply = { ...before, revision, proof: await delivery.sign(account, replyStatement, before.body, revision) }
       if (reply.body.published > clock.now() - relayRetention.mail)

@@ -22,8 +22,10 @@ const finished = defineCollection({
 const selectRevoked = `SELECT count(*) AS devices, coalesce(sum(kept), 0) AS kept FROM device d WHERE account = ? AND cut IS NOT NULL
   AND EXISTS (SELECT 1 FROM record r WHERE r.account = d.account AND r.collection = ?)`
 
-/** Makes the home node go through the collection again, because it has skipped some records. */
-export const signAgainAfterRevocations = <T>(batch: RecordBatch, { name }: Collection<T>): void => batch.delete(finished, name)
+/** Makes the home node go through every collection again, because it has skipped some records. */
+export async function signAgainAfterRevocations(batch: RecordBatch): Promise<void> {
+  for (const { key } of await batch.all(finished)) batch.delete(finished, key)
+}
 
 /** `handle` must be safe to repeat. */
 export function afterRevocations<T>(

@@ -37,7 +37,7 @@ export function restoredShareHandlers(
           for (const { id, public: isPublic } of items)
             if (!isPublic || latest.some(({ key }) => key === id) || !(await batch.get(progresses, id))?.edition)
               markDue(deps, batch, id)
-          if (items.length > 0) signAgainAfterRevocations(batch, progresses)
+          await signAgainAfterRevocations(batch)
         }),
       )
       await deps.delivery.resume(account)
