@@ -6,9 +6,10 @@ import type { MergeSide } from './merge-side.ts'
 
 /** Whether `from` has every event of the backup. Otherwise it may lack a message because it never heard of it. */
 async function followsBackup(from: MergeSide, into: MergeSide, backup: number): Promise<boolean> {
+  // The event that adds the restored computer has the time 0.
   const lastOfEachDevice = await into.context.reader.all<{ id: Uint8Array }>(
     `SELECT id FROM event WHERE account = ? AND position IN
-      (SELECT max(position) FROM event WHERE account = ? AND milliseconds <= ? GROUP BY device)`,
+      (SELECT max(position) FROM event WHERE account = ? AND milliseconds BETWEEN 1 AND ? GROUP BY device)`,
     [into.account.id, into.account.id, backup],
   )
   for (const { id } of lastOfEachDevice)
