@@ -53,7 +53,13 @@ function inPost(state: State, post: Post, level: Level, isOpen: (post: Post) => 
     [post.extras, and(copied, MAY)],
   ]
   if (!quoted) return found
-  const isQuoted = and(level, MAY, allows(state, quoted, post.author), only(!quoted.audience.forbidsQuotes), isOpen(quoted))
+  const isQuoted = and(
+    level,
+    MAY,
+    allows(state, quoted, post.author),
+    only(!quoted.audience.forbidsQuotes && !blocks(state, post.author, quoted.author)),
+    isOpen(quoted),
+  )
   return [...found, [[quoted.comment, ...quoted.words, ...quoted.extras], isQuoted]]
 }
 

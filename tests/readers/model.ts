@@ -64,7 +64,8 @@ export function stands(state: State, { owner, savedPost, savedFrom, turns }: Con
   const post = byId(state.posts, savedPost)
   const { circle, except = [] } = post.audience
   const isBlockedMember = (one: Person): boolean => throughCircle(state, post, one) === MUST && !passesBlocks(state, post, one)
-  const isForAll = circle === savedFrom?.circle && except.length === 0 && !PEOPLE.some(isBlockedMember)
+  const isForAll =
+    !blocks(state, owner, post.author) && circle === savedFrom?.circle && except.length === 0 && !PEOPLE.some(isBlockedMember)
   const hasWords = turns.flat().every((word) => [...post.words, ...post.extras].includes(word))
   return only(circle && isForAll && hasWords, and(allows(state, post, owner), surelyIf(!savedFrom?.isInDoubt)))
 }

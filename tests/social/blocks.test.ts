@@ -43,6 +43,17 @@ it('takes earlier private posts back from the blocked person alone', async () =>
   expect(received).toEqual([postGroup.type])
 })
 
+it('removes a quote of the blocked person from a public post', async () => {
+  await using world = await startThree()
+  const { ada, bo, publish, block } = world
+  await ada.call('people.follow', { who: bo.did }).then(world.settle)
+  const quote = await publish(bo, 'My number is 12', { public: true })
+  const post = await publish(ada, 'Look', { public: true }, { quote })
+  expect((await ada.call('posts.open', { post })).quote).toMatchObject({ text: 'My number is 12' })
+  await block()
+  expect(await ada.call('posts.open', { post })).not.toHaveProperty('quote')
+})
+
 it('returns only the posts from before the block after unblocking', async () => {
   await using world = await startThree()
   const { ada, bo, cy, publish, block, unblock } = world

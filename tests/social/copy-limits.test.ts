@@ -38,6 +38,7 @@ const endings = {
   'hides a word': ({ ada, post }) => ada.call('shares.edit', { share: post, redact: ['leaving'] }),
   'forbids saving': ({ ada, post }) => ada.call('shares.edit', { share: post, policy: { permissions: { save: false } } }),
   'blocks a member': ({ ada, cy }) => ada.call('people.block', { who: cy.did }),
+  'is blocked by the copy’s owner': ({ ada, bo }) => bo.call('people.block', { who: ada.did }),
   'blocks the copy’s owner': ({ ada, bo }) => ada.call('people.block', { who: bo.did }),
 }
 

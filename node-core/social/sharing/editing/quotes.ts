@@ -87,11 +87,17 @@ export async function removeWiderQuotes(
     if (share.policy.link || losesReaders(share.policy, policy)) await removeQuote(deps, account, share)
 }
 
-/** Removes a share's quote if the quoted post has expired, without waiting for its author. */
-export async function endQuote(deps: Pick<EditingServices, 'context' | 'openPackage'>, account: Did, id: string): Promise<void> {
+/** Removes a share's quote if the quoted post has expired, or if its author is blocked, whose corrections would be refused. */
+export async function endQuote(
+  deps: Pick<EditingServices, 'context' | 'openPackage' | 'people'>,
+  account: Did,
+  id: string,
+): Promise<void> {
   const share = await deps.context.records(account).get(shares, id)
-  if (share?.snapshot?.content.quote && (share.quoteExpires ?? Infinity) <= confirmedTime(deps.context.clock))
-    await removeQuote(deps, account, share)
+  const quote = share?.snapshot?.content.quote
+  if (!share || !quote) return
+  const hasExpired = (share.quoteExpires ?? Infinity) <= confirmedTime(deps.context.clock)
+  if (hasExpired || (await deps.people.isBlocked(account, quote.author))) await removeQuote(deps, account, share)
 }
 
 /** When the quote in `content` ends. It keeps the earliest date that its post has had, because readers were told that one. */

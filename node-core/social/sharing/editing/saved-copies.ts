@@ -133,6 +133,8 @@ async function standingOf(
   { author, circle, post: id, text }: SavedAudience,
 ): Promise<Standing> {
   if (!id || !circle) return 'unknown'
+  // A blocked author's corrections would be refused.
+  if (await deps.people.isBlocked(account, author)) return 'ended'
   const post = await deps.posts.find(account, id)
   if (!post && (await deps.posts.isHidden(account, id))) return 'unknown'
   if (!post?.permissions.save) return 'ended'

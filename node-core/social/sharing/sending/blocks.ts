@@ -3,7 +3,7 @@ import type { RecordBatch } from '../../../base/records/index.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Roster } from '../../circles/index.ts'
 import { blockedReaders, isReader } from '../store/access.ts'
-import { blockExceptions, progresses, seenBlocks, sentPages } from '../store/collections.ts'
+import { blockExceptions, progresses, seenBlocks, sentPages, shares } from '../store/collections.ts'
 import { sentTo } from '../store/recipients.ts'
 import type { SendingServices } from './services.ts'
 
@@ -48,5 +48,21 @@ export async function markBlockChanges(
     }
     for (const share of await sharesFor(batch, changed, rosters)) markDue(batch, share)
     batch.put(seenBlocks, 'all', [...blocked])
+  })
+}
+
+/** Calls `markDue` for each share that quotes a newly blocked person. Unlike the others, this rule also covers the Fediverse. */
+export async function markQuotesOfBlocked(
+  deps: Pick<SendingServices, 'context' | 'people'>,
+  account: Did,
+  markDue: (batch: RecordBatch, share: string) => void,
+): Promise<void> {
+  const records = deps.context.records(account)
+  const [blocked, seen] = [new Set<string>(await deps.people.blocked(account)), new Set(await records.get(seenBlocks, 'quoted'))]
+  if (blocked.symmetricDifference(seen).size === 0) return
+  await records.update(async (batch) => {
+    for (const { key, value } of blocked.isSubsetOf(seen) ? [] : await batch.all(shares))
+      if (!value.draft && blocked.has(value.snapshot?.content.quote?.author ?? '')) markDue(batch, key)
+    batch.put(seenBlocks, 'quoted', [...blocked])
   })
 }

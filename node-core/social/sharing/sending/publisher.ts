@@ -18,7 +18,7 @@ import { datedChanges, dueShares, progresses, seenEpochs, shares } from '../stor
 import { needsPackage } from '../store/packages.ts'
 import { liveEditionOf } from '../store/recipients.ts'
 import type { AccessServices } from '../store/services.ts'
-import { markBlockChanges } from './blocks.ts'
+import { markBlockChanges, markQuotesOfBlocked } from './blocks.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
 import type { SendingServices } from './services.ts'
 import { noteWaiting, waitingOf } from './withheld-list.ts'
@@ -270,7 +270,7 @@ export function createPublisher(deps: SendingServices, beforeSending: BeforeSend
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await beforeSending(account)
     await markChangedCircles(account)
-    await markBlockChanges(deps, account, (batch, id) => markDue(deps, batch, id))
+    for (const mark of [markBlockChanges, markQuotesOfBlocked]) await mark(deps, account, (batch, id) => markDue(deps, batch, id))
     await markMisdated(account)
     const records = deps.context.records(account)
     for (const id of (await waitingOf(deps, account)).released) await records.update((batch) => markDue(deps, batch, id))

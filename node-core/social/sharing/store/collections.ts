@@ -153,7 +153,10 @@ export const blockExceptions = defineCollection<string[]>({
   repeated: 'merged',
 })
 
-/** `all`: who was blocked when shares were last brought up to date. Releases up to 0.9.0 wrote `members`, of circles only. */
+/**
+ * Who was blocked when shares were last brought up to date: `all` has the possible readers of private posts, and `quoted` everyone.
+ * Releases up to 0.9.0 wrote `members`, of circles only.
+ */
 export const seenBlocks = defineCollection({
   name: 'sharing.blocks',
   source: 'none',
