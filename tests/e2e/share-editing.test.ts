@@ -8,7 +8,7 @@ import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { requires } from '../kit/requires.ts'
 import { stranger } from '../kit/social/strangers.ts'
 
-it('leaves out messages added to a conversation after sharing when the user changes its link share to public', async (test) => {
+it('leaves out messages added to a conversation after sharing when the user shares its link post again in public', async (test) => {
   await requires(test, 'chromium')
   await using cleanup = new AsyncDisposableStack()
   const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
@@ -36,11 +36,13 @@ it('leaves out messages added to a conversation after sharing when the user chan
   const button = await dialog.getByRole('button', { name: 'Save', exact: true }).boundingBox()
   expect(button?.y).toBeLessThan(600)
   expect(await axeFindings(page)).toEqual([])
+  await press(dialog, 'Share again')
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
-  await press(dialog, 'Save')
+  await press(dialog, 'Share')
   await dialog.waitFor({ state: 'detached' })
-  expect(await call('shares.get', { share })).toMatchObject({
-    policy: { public: true },
+  const again = (await call('shares.list', {})).items.find(({ id }) => id !== share)
+  expect(await call('shares.get', { share: again?.id ?? '' })).toMatchObject({
+    policy: { public: true, link: false, except: [excluded] },
     content: { units: [{ text: 'Meant to be shared' }] },
   })
 

@@ -233,8 +233,10 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery over the transport %s', (t
       following: 1,
     })
     expect((await circlesOf(ada)).sort()).toEqual(circles.map((id) => `${id} active`).sort())
-    const next = await share(ada, 'Back again', { circles })
-    await eventually(() => feedIds(bo)).toContain(next)
+    for (const circle of circles) {
+      const next = await share(ada, 'Back again', { circles: [circle] })
+      await eventually(() => feedIds(bo)).toContain(next)
+    }
   })
 
   it('removes a revoked share from the recipient immediately, even while the recipient is rate-limiting new shares', async () => {
