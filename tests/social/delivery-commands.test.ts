@@ -135,3 +135,14 @@ it('suggests running “vivim home set” after restoring an account’s backup'
   expect(said).toContain('vivim home set')
   expect(said).toContain('vivim share restored')
 })
+
+it.each([
+  ['keeps a circle', { circles: [circle] }, { circles: [circle], link: true }],
+  ['ends a public page', { public: true }, { public: false, link: true }],
+])('%s when “vivim share edit --link” adds a link', async (_, policy, expected) => {
+  await using world = await start()
+  const [ada] = world.machines
+  const share = await world.publish(ada, 'Hello', policy)
+  await vivim(ada, 'share', 'edit', share, '--link', '--yes')
+  expect((await ada.call('shares.get', { share })).policy).toMatchObject(expected)
+})

@@ -4,6 +4,7 @@ import {
   MAX_HEADING_LENGTH,
   MAX_HIGHLIGHT_INPUT,
   type PolicyInput,
+  type Share,
   type ShareSource,
   shareSource,
 } from '../../../contract/api/social/shares.ts'
@@ -109,8 +110,9 @@ export type ShareValues = Values<typeof shareOptions>
 export const ifAny = <T>(items: readonly T[]): T[] | undefined => (items.length > 0 ? [...items] : undefined)
 /** An invite is put inside a hosted link. */
 const hasLink = (values: ShareValues): boolean => values.link || (values.invite && values['link-host'] !== undefined)
-export const namesAudience = (values: ShareValues): boolean =>
-  values.public || hasLink(values) || values.friends || values.circle.length + values.to.length > 0
+const namesReaders = (values: ShareValues): boolean =>
+  values.public || values.friends || values.circle.length + values.to.length > 0
+export const namesAudience = (values: ShareValues): boolean => namesReaders(values) || hasLink(values)
 
 export function sourceOf(values: ShareValues): ShareSource {
   const { comment, highlight, title, warning, quote } = values
@@ -137,11 +139,14 @@ export function sourceOf(values: ShareValues): ShareSource {
 }
 
 /** Any audience option replaces the whole audience. */
-export async function policyOf(node: NodeClient, values: ShareValues, signal: AbortSignal): Promise<PolicyInput> {
+/** A link alone is added to an `edited` post that was sent privately, because readers who are dropped cannot be put back. */
+export async function policyOf(node: NodeClient, values: ShareValues, signal: AbortSignal, edited?: Share): Promise<PolicyInput> {
+  const keepsReaders = edited && edited.state !== 'draft' && !edited.policy.public && !namesReaders(values)
   const after = (wait: number | undefined): number | undefined => (wait === undefined ? undefined : Date.now() + wait)
   const circles = await Promise.all(values.circle.map((name) => findCircle(node, name, signal)))
   return {
-    ...(namesAudience(values) && { public: values.public, link: hasLink(values), circles, people: [...values.to] }),
+    ...(namesAudience(values) && { link: hasLink(values) }),
+    ...(namesAudience(values) && !keepsReaders && { public: values.public, circles, people: [...values.to] }),
     ...(values.friends && { friends: true }),
     except: ifAny(values.except),
     starts: after(values.starts),

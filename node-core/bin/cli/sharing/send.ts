@@ -78,7 +78,9 @@ export function send(
 ): Promise<0> {
   const { terminal, signal } = context
   /** Lists add to those of an existing share, so that an edit never lifts a redaction, an exception or a veto. */
-  async function withEarlier(node: NodeClient): Promise<{ content: ShareSource; except: string[] | undefined }> {
+  async function withEarlier(
+    node: NodeClient,
+  ): Promise<{ content: ShareSource; except: string[] | undefined; old: Share | undefined }> {
     const earlier = share ?? from
     const old = earlier ? await node.call('shares.get', { share: earlier }, signal) : undefined
     const add = (earlier: readonly string[] = [], more: string[] | undefined) => more && [...new Set([...earlier, ...more])]
@@ -90,6 +92,7 @@ export function send(
     return {
       content: { ...source, headings, ...Object.fromEntries(lists) },
       except: add(old?.policy.except, ifAny(values.except)),
+      old,
     }
   }
   const preview = async (node: NodeClient, more: ShareSource = {}): Promise<SharePreview> =>
@@ -117,8 +120,8 @@ export function send(
     throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
 
   async function confirmedInput(node: NodeClient) {
-    const { content, except } = await withEarlier(node)
-    const policy = { ...(await policyOf(node, values, signal)), except }
+    const { content, except, old } = await withEarlier(node)
+    const policy = { ...(await policyOf(node, values, signal, share ? old : undefined)), except }
     if (share) await warnOfNewLink(context, node, share)
     const { digest, ...chosen } = await confirm(node)
     const guestReplies = values['no-replies'] ? false : undefined
