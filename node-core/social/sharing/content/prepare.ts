@@ -269,9 +269,11 @@ export async function prepareEdit(
   const old = share?.snapshot
   try {
     if (share && !share.draft) await requireOpenSources(deps, call.account, share)
-    const source = old && !isPreviewed ? await stillHiding(deps, call, given, share.id, old) : given
     const previous = old && (await wholeOf(deps, call.account, share.id, old).catch(ignoreErrors()))?.content
-    return await prepare(deps, call, source, old, { isPreviewed, previous })
+    const prepared = await prepare(deps, call, given, old, { isPreviewed, previous })
+    if (!old || isPreviewed || prepared.digest === old.digest) return prepared
+    const source = await stillHiding(deps, call, given, share.id, old)
+    return source === given ? prepared : await prepare(deps, call, source, old, { previous })
   } catch (error) {
     const isTextEdit = Object.entries(definedFields(given)).every(
       ([name, value]) => textFields.has(name) || isDeepStrictEqual(value, old?.source[name as keyof ShareSource]),
