@@ -16,11 +16,11 @@ import css from './social.module.css'
 import { audienceName } from './updates/audience-name.ts'
 
 /** The live posts that are made from one of this post's conversations. */
-export function useOtherPosts(id: string | undefined): Share[] {
+export function useOtherPosts(id: string | undefined): { posts: Share[]; isLoading: boolean } {
   const items = useRead(shares['shares.get'], { share: id ?? '' }, { enabled: id !== undefined }).data?.source.items ?? []
   const conversations = [...new Set(items.map((item) => item.slice(0, 26) as ConversationId))]
-  const found = useRead(shares['shares.of-conversations'], { conversations }, { enabled: conversations.length > 0 }).data
-  return found?.items.filter((one) => one.id !== id) ?? []
+  const { data, isLoading } = useRead(shares['shares.of-conversations'], { conversations }, { enabled: conversations.length > 0 })
+  return { posts: data?.items.filter((one) => one.id !== id) ?? [], isLoading }
 }
 
 interface OtherPostsProps {
@@ -60,23 +60,32 @@ export function OtherPosts({ posts, action, open, close }: OtherPostsProps) {
   )
 }
 
-/** `confirm` gets this post's id, and those of the other posts that the user has ticked. */
+/** `confirm` gets the ids of the ticked posts, and this post's id last. After a failure, this post is then still there to try again. */
 export function ConfirmRevoking({ id, confirm, close }: { id: string; confirm(ids: string[]): void; close(): void }) {
   const text = useText()
   const intl = useIntl()
-  const others = useOtherPosts(id)
+  const { posts, isLoading } = useOtherPosts(id)
   const [ticked, setTicked] = useState<string[]>([])
   const label = text('social.shares.revoke')
   return (
-    <Confirm title={label} action={label} danger confirm={() => confirm([id, ...ticked])} close={close}>
+    <Confirm title={label} action={label} danger confirm={() => confirm([...ticked, id])} close={close}>
       <p>{text('social.share.revoking')}</p>
-      {others.map((share) => (
-        <Checkbox
-          key={share.id}
-          label={text('updates.others.revoke', { audience: audienceName(share, text, intl) })}
-          checked={ticked.includes(share.id)}
-          onChange={() => setTicked(toggled(ticked, share.id))}
-        />
+      {isLoading && (
+        <p className={css.soft} role="status">
+          {text('app.loading')}
+        </p>
+      )}
+      {posts.map((share) => (
+        <div key={share.id} className={css.row}>
+          <Checkbox
+            label={text('updates.others.revoke', { audience: audienceName(share, text, intl) })}
+            checked={ticked.includes(share.id)}
+            onChange={() => setTicked(toggled(ticked, share.id))}
+          />
+          <span className={css.soft}>
+            <TimeAgo time={share.created} />
+          </span>
+        </div>
       ))}
     </Confirm>
   )

@@ -9,7 +9,7 @@ import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { OtherPosts, useOtherPosts } from './other-posts.tsx'
 import { type Opening, placeOf, useShareDraft } from './share-draft.ts'
 import { type DialogProps, Editor } from './share-editor.tsx'
-import { Sent, useHandOut } from './share-result.tsx'
+import { type Saved, Sent, useHandOut } from './share-result.tsx'
 
 type Step = Opening & { hidden?: ShareSource }
 
@@ -25,7 +25,7 @@ export default function ShareDialog(props: DialogProps) {
   const text = useText()
   const [step, setStep] = useState<Step>()
   const [edits, setEdits] = useState<{ posts: string[]; hidden: ShareSource; areOffered: boolean }>()
-  const others = useOtherPosts(props.share?.state === 'draft' ? undefined : props.share?.id).filter(
+  const others = useOtherPosts(props.share?.state === 'draft' ? undefined : props.share?.id).posts.filter(
     ({ id }) => !edits?.posts.includes(id),
   )
   const editOther = useWrite(shares['shares.get'], {
@@ -56,6 +56,7 @@ export default function ShareDialog(props: DialogProps) {
     <Post
       key={`${step?.share?.id} ${step?.again?.id}`}
       {...shown}
+      close={edits && step?.hidden ? () => setEdits({ ...edits, areOffered: true }) : props.close}
       changed={changed}
       shareAgain={(again) => setStep({ initial: shown.initial, share: undefined, again })}
     />
@@ -66,10 +67,15 @@ function Post({ hidden, ...props }: DialogProps & Step & { changed(source: Share
   const [place] = useState(() => placeOf(props))
   const { draft, ...drafting } = useShareDraft(place, { source: props.initial, circle: props.circle })
   const { sent, handOut } = useHandOut(props.share?.link)
-  if (sent) return <Sent sent={sent} close={props.close} />
+  const [changes, setChanges] = useState<ShareSource>()
+  function showLink(saved: Saved, hiding: ShareSource | undefined): void {
+    setChanges(hiding)
+    handOut(saved)
+  }
+  if (sent) return <Sent sent={sent} close={changes ? () => props.changed(changes) : props.close} />
   return (
     <ErrorSubject value="share">
-      {draft && <Editor {...props} hidden={hidden} draft={draft} {...drafting} handOut={handOut} />}
+      {draft && <Editor {...props} hidden={hidden} draft={draft} {...drafting} handOut={showLink} />}
     </ErrorSubject>
   )
 }

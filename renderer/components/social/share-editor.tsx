@@ -79,7 +79,7 @@ interface EditorProps extends DialogProps {
   hasDraft: boolean
   save(draft: ShareDraft | undefined): void
   finish(): void
-  handOut(saved: Saved): void
+  handOut(saved: Saved, hiding: ShareSource | undefined): void
 }
 
 export function Editor(props: EditorProps) {
@@ -103,6 +103,7 @@ export function Editor(props: EditorProps) {
     [base, hidesSecrets, draft.changes, isLeftOut],
   )
   const source = { ...initial, ...changes }
+  const hiding = isEdit && Object.keys(changes).some(hides) ? changes : undefined
   const choose = (choice: AudienceChoice): void => save({ ...draft, ...choice })
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
@@ -267,7 +268,7 @@ export function Editor(props: EditorProps) {
             answered={(saved) => {
               finish()
               shared?.()
-              if (needsHandOut(saved)) handOut(saved)
+              if (needsHandOut(saved)) handOut(saved, hiding)
             }}
             confirm={(saved) =>
               !needsHandOut(saved) && {
@@ -275,9 +276,7 @@ export function Editor(props: EditorProps) {
                 link: { to: `/shares/${saved.share.id}`, words: text('social.manage') },
               }
             }
-            done={(saved) =>
-              needsHandOut(saved) || (isEdit && Object.keys(changes).some(hides) ? props.changed(changes) : close())
-            }
+            done={(saved) => needsHandOut(saved) || (hiding ? props.changed(hiding) : close())}
             // The key's share was revoked, so the next press makes a new one.
             failed={(error) => isVivimError(error, 'already-there') && save(draft)}
           />

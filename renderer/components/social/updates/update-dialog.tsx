@@ -41,7 +41,7 @@ export default function UpdateDialog(props: Props) {
   const text = useText()
   const [other, setOther] = useState<Share>()
   const [corrected, setCorrected] = useState<readonly string[]>([])
-  const others = useOtherPosts(props.share.id).filter(({ id }) => !corrected.includes(id))
+  const others = useOtherPosts(props.share.id).posts.filter(({ id }) => !corrected.includes(id))
   useReturnFocus()
   const share = other ?? props.share
   if (corrected.includes(share.id))
