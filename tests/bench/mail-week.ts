@@ -1,6 +1,6 @@
 /**
- * The mails that a circle of six uploads in a week. Its members are never online together: in 18 visits they write 10 posts and 30
- * replies, and give 60 likes, `--size` seconds apart. `--seed` decides who does what, and when.
+ * The mails that a circle of `--members` people uploads to form, and then in a week. In the week they are never online together: in
+ * three visits each they write 10 posts and 30 replies, and give 60 likes, `--size` seconds apart. `--seed` decides who does what, and when.
  *
  * The nodes are whole, the relays are in memory, and time is simulated. One upload serves all addresses of its recipient, so the
  * number of relays does not matter. Afterwards everyone visits twice more, uncounted, and must then see every reply and like.
@@ -14,13 +14,17 @@ import { seededChoices } from './kit/chance.ts'
 import { printFigures, say } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 
-const TARGET = 250
-const NAMES = ['ada', 'bo', 'cy', 'di', 'eve', 'flo']
-const VISITS = 18
+/** For each member but one. */
+const MAILS_IN_WEEK = 50
+const MAILS_TO_FORM = 20
 const ACTIONS = { post: 10, reply: 30, like: 60 } as const
 type Action = keyof typeof ACTIONS
 
-const { size: pauseSeconds, seed } = readOptions({ size: 1, seed: 1, rounds: 1 })
+const { size: pauseSeconds, seed, textOf } = readOptions({ size: 1, seed: 1, rounds: 1 }, [], ['members'])
+const members = Number(textOf('members') ?? 6)
+if (!Number.isSafeInteger(members) || members < 2) throw new RangeError('--members must be a whole number from 2 on.')
+const VISITS = 3 * members
+const target = { week: MAILS_IN_WEEK * (members - 1), forming: MAILS_TO_FORM * members }
 const random = seededChoices(seed)
 const below = (limit: number): number => Math.floor(random() * limit)
 const shuffled = <T>(items: readonly T[]): T[] =>
@@ -42,22 +46,35 @@ function planWeek(): Action[][] {
 
 reuseKeyAgreements()
 await using world = startComputerWorld()
-const people = NAMES.map((name) => world.add(name))
+const people = Array.from({ length: members }, (_, index) => world.add(`member${index}`))
 const { submitted } = world.relays
 
-async function formCircle([owner, ...members]: Machine[]): Promise<string> {
+/** Counts the messages that a running node receives, by type. */
+const countReceived = ({ node }: Machine, counts: Record<string, number>): void =>
+  node?.delivery.extend({
+    filter({ direction, type }) {
+      if (direction === 'in' && type) add(counts, type)
+      return true
+    },
+  })
+const kilobytesOf = (mails: typeof submitted): number => Math.round(mails.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1000)
+
+const receivedToForm: Record<string, number> = {}
+async function formCircle([owner, ...invited]: Machine[]): Promise<string> {
   if (!owner) throw new Error('A circle needs an owner.')
   await world.start(...people)
+  for (const person of people) countReceived(person, receivedToForm)
   for (const { name, call } of people) await call('profile.set', { handle: name })
   await world.wait(1000)
   const { id: circle } = await owner.call('circles.create', { name: 'Friends' })
-  for (const { call } of members) await call('invites.accept', { text: (await owner.call('invites.create', { circle })).link })
+  for (const { call } of invited) await call('invites.accept', { text: (await owner.call('invites.create', { circle })).link })
   for (let round = 0; round < 4; round++) await world.wait(70_000)
   for (const person of people) await world.quit(person)
   return circle
 }
 say('Forming the circle …')
 const circle = await formCircle(people)
+const forming = [...submitted]
 
 /** By post: what its thread should show in the end. */
 const expected = new Map<string, Record<string, number>>()
@@ -108,12 +125,7 @@ for (const [visit, actions] of planWeek().entries()) {
   await world.wait((7 * DAY) / VISITS)
   await counted('start', async () => {
     await person.start()
-    person.node?.delivery.extend({
-      filter({ direction, type }) {
-        if (direction === 'in' && type) add(received, type)
-        return true
-      },
-    })
+    countReceived(person, received)
     await world.wait(1000)
   })
   for (const action of [...actions, ...postponed.splice(0)])
@@ -143,12 +155,14 @@ printFigures({
   unit: 'mails',
   ours: week.length,
   limit: null,
-  target: `≤ ${TARGET} mails, and everyone sees every reply and like`,
-  ok: week.length <= TARGET && postponed.length + wrongThreads + errors.length === 0,
+  target: `≤ ${target.week} mails, ≤ ${target.forming} to form the circle, and everyone sees every reply and like`,
+  ok: week.length <= target.week && forming.length <= target.forming && postponed.length + wrongThreads + errors.length === 0,
   details: {
+    members,
+    forming: { mails: forming.length, kilobytes: kilobytesOf(forming), received: receivedToForm },
     done,
     mailsAfter,
-    kilobytes: Math.round(week.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1000),
+    kilobytes: kilobytesOf(week),
     received,
     wrongThreads,
     errors,
