@@ -5,10 +5,10 @@ import type { Did } from '../../contract/ids.ts'
 import { type Clause, matchesText, parseQuery, type Query, snippet } from '../../library/search/index.ts'
 import type { RemoveCredentials } from '../../ports/search-results.ts'
 import type { Asked, Hit, Page } from './pages.ts'
-import { type Ranking, rankingsFor } from './rank.ts'
+import { LANGUAGE_SAMPLE, mayMatch, type Ranking, rankingsFor } from './rank.ts'
 import type { SearchSource } from './source.ts'
 import { termsLeftOf } from './terms.ts'
-import type { IndexedWords, WordIndex } from './word-index.ts'
+import { type IndexedWords, vocabularyOf, type WordIndex } from './word-index.ts'
 
 /** A hit's place in the order: its rank, its time and its id. */
 export type Place = readonly [rank: number, time: number, id: string]
@@ -67,14 +67,23 @@ export async function findByWords(
 ): Promise<Page<Place>> {
   const { from = 0, to = Infinity, chat } = input
   const { groups, indexing } = await index.documents(account, ({ kind }) => kinds.includes(kind))
-  const candidates: Candidate[] = []
-  for (const group of groups) {
-    const inChat = chat === undefined ? undefined : await group.values().next().value?.part.inGroup(account, chat)
-    for (const document of group.values())
-      if (document.time >= from && document.time < to && (inChat?.has(document.row) ?? true) && !input.closed.has(document.id))
-        candidates.push({ document, group, terms: document.terms })
+  const inChat = await Promise.all(
+    groups.map((group) => (chat === undefined ? undefined : group.values().next().value?.part.inGroup(account, chat))),
+  )
+  function firstCandidates(limit: number): Candidate[] {
+    const found: Candidate[] = []
+    for (const [at, group] of groups.entries())
+      for (const document of group.values()) {
+        if (found.length === limit) return found
+        const { id, row, time, terms } = document
+        if (time >= from && time < to && (inChat[at]?.has(row) ?? true) && !input.closed.has(id))
+          found.push({ document, group, terms })
+      }
+    return found
   }
   const typed = parseQuery(input.q, { lastIsPrefix: input.prefix, forms: true })
+  const sample = firstCandidates(LANGUAGE_SAMPLE).map(({ terms }) => terms)
+  const candidates = (await mayMatch(typed, sample, groups.map(vocabularyOf))) ? firstCandidates(Infinity) : []
   if (input.withoutSecrets) await hideSecrets(account, candidates, typed, remove)
   const rankings = await rankingsFor(
     typed,

@@ -40,6 +40,8 @@ interface Index<Source, Head, Draft> {
   read(account: Did, part: Part<Source, Head>, entry: Entry<unknown>): Promise<Draft | undefined>
   /** Writes a row for each value. */
   write(account: Did, part: Part<Source, Head>, drafts: Map<ValueRow, Draft | undefined>): Promise<Indexed<Source, Head>[]>
+  /** Called for each document that enters a group in memory. */
+  onLoaded?(group: ReadonlyMap<Key, unknown>, head: Head): void
   /** Removes the documents whose rows are gone, and returns their keys. */
   sweep?(account: Did): Promise<readonly Key[] | 'all'>
   /** Follows each run in the background. */
@@ -67,6 +69,12 @@ export function createIndexer<Source, Head, Draft extends Sized>(
   let mode: 'command' | 'offline' | 'serving' = 'command'
   const isOpen = (account: Did): boolean => !tasks.signal.aborted && context.accounts().some(({ did }) => did === account)
 
+  function put(group: Group | undefined, document: Indexed<Source, Head>): void {
+    if (!group) return
+    group.set(index.keyOf(document), document)
+    index.onLoaded?.(group, document)
+  }
+
   /** Indexes the first of `values`, and returns those. With `onlyComplete`, partial documents are left as they are. */
   async function add(account: Did, part: OwnPart, values: readonly ValueRow[], onlyComplete = false): Promise<ValueRow[]> {
     const drafts = new Map<ValueRow, Draft | undefined>()
@@ -81,7 +89,7 @@ export function createIndexer<Source, Head, Draft extends Sized>(
       length += draft?.length ?? 0
     }
     for (const document of drafts.size > 0 ? await index.write(account, part, drafts) : [])
-      loaded.peek(account)?.get(part)?.set(index.keyOf(document), document)
+      put(loaded.peek(account)?.get(part), document)
     return [...drafts.keys()]
   }
 
@@ -137,7 +145,7 @@ export function createIndexer<Source, Head, Draft extends Sized>(
     let size = 0
     for await (const page of part.load(account)) {
       for (const head of page) {
-        documents.set(index.keyOf(head), { ...head, part })
+        put(documents, { ...head, part })
         size += index.sizeOf(head)
       }
       if (size > MAX_LOADED) break

@@ -9,19 +9,21 @@ export interface Ranking {
 }
 
 /** The language of a few recent documents stands for that of all. */
-const LANGUAGE_SAMPLE = 200
+export const LANGUAGE_SAMPLE = 200
 
 /** `all` needs every word. `nearest` gives the ranking by some of the words, unless the query has none to give up. */
 export async function rankingsFor(
   typed: Query,
   documents: readonly string[],
+  vocabulary = documents,
 ): Promise<{ all: Ranking; nearest(): Promise<Ranking | undefined> }> {
   const sample = documents.slice(0, LANGUAGE_SAMPLE)
   const language = languageOf(
     typed,
     await commonLanguage((marker) => sample.filter((terms) => terms.includes(` ${marker} `)).length),
   )
-  const stemmed = (query: Query): Promise<Query> => withStemForms((start) => termsStartingWith(documents, start), query, language)
+  const stemmed = (query: Query): Promise<Query> =>
+    withStemForms((start) => termsStartingWith(vocabulary, start), query, language)
   const query = await stemmed(typed)
   return {
     all: { query, scoreOf: scorerOf(query) },
@@ -37,4 +39,11 @@ export async function rankingsFor(
       return { query: loose, scoreOf: (terms) => weighted.reduce((sum, { score, weight }) => sum + weight * score(terms), 0) }
     },
   }
+}
+
+/** Whether any word of the query, in any form, is in `vocabulary`. `sample` has the first documents, which decide the language. */
+export async function mayMatch(typed: Query, sample: readonly string[], vocabulary: readonly string[]): Promise<boolean> {
+  const rankings = await rankingsFor(typed, sample, vocabulary)
+  const clauses = [rankings.all, await rankings.nearest()].flatMap((ranking) => ranking?.query.required ?? [])
+  return clauses.map(clauseScorer).some((score) => vocabulary.some((terms) => score(terms) > 0))
 }

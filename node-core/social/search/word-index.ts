@@ -16,6 +16,20 @@ interface Head {
 export type IndexedWords = Indexed<SearchSource, Head>
 export type WordIndex = Indexer<SearchSource, Head>
 
+/** By group in memory: the distinct words of its documents, also of deleted ones. `terms` has the form of a document's. */
+const vocabularies = new WeakMap<object, { words: Set<string>; terms: string }>()
+export const vocabularyOf = (group: object): string => vocabularies.get(group)?.terms ?? ''
+
+function addToVocabulary(group: object, { terms }: Head): void {
+  const vocabulary = vocabularies.get(group) ?? { words: new Set(['']), terms: ' ' }
+  vocabularies.set(group, vocabulary)
+  for (const word of terms.split(' ')) {
+    if (vocabulary.words.has(word)) continue
+    vocabulary.words.add(word)
+    vocabulary.terms += `${word} `
+  }
+}
+
 export const createWordIndex = (
   context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
   sources: readonly SearchSource[],
@@ -26,6 +40,7 @@ export const createWordIndex = (
     charactersPerStep: 200_000,
     keyOf: ({ id }) => id,
     sizeOf: ({ terms }) => terms.length,
+    onLoaded: addToVocabulary,
     async read(account, { source }, entry) {
       const document = source.document(account, entry)
       if (!document?.text) return undefined
