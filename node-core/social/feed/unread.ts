@@ -144,7 +144,7 @@ export function createUnread(
   async function markFeed(account: Did): Promise<void> {
     if ((await seen.get(account, FIRST_MARK)) === undefined) await seen.put(account, FIRST_MARK, await firstMark(account))
     await seen.put(account, '', context.clock.now())
-    await notifications.markSeen(account, (notice) => notice.kind === 'share' && isOfPost(notice))
+    await notifications.markSharesSeen(account)
   }
 
   return {

@@ -23,6 +23,8 @@ const COALESCE_MS = 250
 const BACKLOG_COALESCE_MS = 2000
 
 const SEEN = 'seen'
+/** The notices of single posts outside circles. */
+const UNSEEN_SHARE = 'unseen share'
 const ELSEWHERE = 'counted elsewhere'
 /** The feed and the list of chats count these themselves. */
 const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
@@ -66,7 +68,8 @@ export function createNotifications(
     groups: (notice) => {
       const circle = circleOfPost(notice)
       const state = notice.isSeen ? SEEN : isCountedElsewhere(notice) ? ELSEWHERE : []
-      return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : [], state].flat()
+      const share = notice.kind === 'share' && !notice.circle && !notice.isSeen ? UNSEEN_SHARE : []
+      return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : [], state, share].flat()
     },
     limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
   })
@@ -101,6 +104,9 @@ export function createNotifications(
   async function unreadSince(account: Did, after: number): Promise<StoredNotice[]> {
     const limit = await stored.count(account, { after: Math.max(after, await readUntil(account)) })
     return limit === 0 ? [] : (await stored.list(account, { limit })).items.filter(({ isSeen }) => !isSeen)
+  }
+  async function markSeen(account: Did, notices: readonly StoredNotice[]): Promise<void> {
+    for (const notice of notices) await stored.put(account, idOf(notice), { ...notice, isSeen: true })
   }
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
   async function unreadPosts(account: Did, circle: string): Promise<StoredNotice | undefined> {
@@ -152,10 +158,11 @@ export function createNotifications(
     unreadCount: async (account) => (await counts(account, { posts: new Set(), messages: false })).unread,
     unreadSince,
     markSeen: (account, wasSeen) =>
-      exclusive(account, async () => {
-        for (const notice of (await unreadSince(account, 0)).filter(wasSeen))
-          await stored.put(account, idOf(notice), { ...notice, isSeen: true })
-      }),
+      exclusive(account, async () => markSeen(account, (await unreadSince(account, 0)).filter(wasSeen))),
+    markSharesSeen: (account) =>
+      exclusive(account, async () =>
+        markSeen(account, (await stored.list(account, { group: UNSEEN_SHARE, limit: MAX_NOTIFICATIONS })).items),
+      ),
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {

@@ -45,6 +45,8 @@ export interface Notifications {
   dismissPosts(account: Did, circle: string): Promise<void>
   /** Marks the unread notifications as read whose subject the user has seen elsewhere. They stay in the list. */
   markSeen(account: Did, wasSeen: (notice: Notice) => boolean): Promise<void>
+  /** The same for all posts outside circles, without reading the other notifications. */
+  markSharesSeen(account: Did): Promise<void>
   /** By the id of a circle or chat. The default is `all`. */
   levels(account: Did): Promise<ReadonlyMap<string, NotificationLevel>>
   setLevel(account: Did, group: string, level: NotificationLevel): Promise<void>
