@@ -98,6 +98,8 @@ export interface Unsent {
   messages: number
   /** Whether something is being sent, so that waiting can help. */
   isSending: boolean
+  /** Messages are leaving steadily, and only a relay's rate holds back the rest. */
+  needsTime?: boolean | undefined
 }
 
 export interface FeatureHooks {

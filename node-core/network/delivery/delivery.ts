@@ -234,7 +234,7 @@ export async function createDelivery(
       }),
     mailOnly: mailOnly.signal,
   })
-  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, groups })
+  const outbox = createOutbox(context, { role, contacts, transports, sender, tasks, grew, groups })
   const maintenance = createMaintenance(context, {
     identities,
     periodKeys,

@@ -31,7 +31,7 @@ import {
   unpackPayload,
   verifyEnvelope,
 } from './wire/envelope.ts'
-import { type ActorId, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
+import { type ActorId, control, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
 import type { WitnessExchange } from './witness.ts'
 
 const MAX_IN_FLIGHT = 512
@@ -47,7 +47,7 @@ interface InboxDeps {
   grew(account: Did, rows: number): void
   /** `mailed` is the date of an envelope that came through a mailbox. */
   heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void>
-  confirm(account: Did, to: Did, result: { id: string; error?: string | undefined }): void
+  confirm(account: Did, to: Did, result: { id: string; error?: string | undefined }, isUnseen?: boolean): void
   unreadable(account: Did, from: Did, time: number): void
   clocks: PeerClocks
   witness: Pick<WitnessExchange, 'marksFor' | 'take'>
@@ -91,6 +91,8 @@ export function createInbox(
   const storable = new Map<string, RequestKind<unknown, unknown>>()
   /** Their senders are done with them once they are mailed. */
   const optionalTypes = new Set<string>()
+  /** Member lists and keys. No screen shows whether they have arrived. */
+  const unseenTypes = new Set<string>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
   const mayCorrect = createRateLimiter(clock, 1)
   const locked = createLocks()
@@ -177,7 +179,8 @@ export function createInbox(
   /** Nobody waits for the result of a mailbox's message, so the sender gets it as a receipt. */
   async function dispatchMail(account: Did, from: Did, payload: Payload, isNewRun = false): Promise<undefined> {
     const confirm = (error?: string): void => {
-      if (payload.receipt && !optionalTypes.has(payload.type)) deps.confirm(account, from, { id: payload.id, error })
+      if (payload.receipt && !optionalTypes.has(payload.type))
+        deps.confirm(account, from, { id: payload.id, error }, unseenTypes.has(payload.type))
     }
     try {
       await dispatch(account, from, payload)
@@ -310,6 +313,7 @@ export function createInbox(
       }),
     on(kind, handler) {
       if (kind.optional) optionalTypes.add(kind.type)
+      if (kind.audience === control.members && kind.allowance !== 'protective') unseenTypes.add(kind.type)
       const listener = (message: Incoming<unknown>): Promise<void> =>
         withAllowance(kind.allowance ?? 'incoming', () => handler(validated(kind, message)))
       handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), listener])

@@ -16,6 +16,7 @@ export type { Paths } from './paths.ts'
 export type { Unconfirmed } from './repair-types.ts'
 export { RETRY_FOR_MS } from './tables.ts'
 export type {
+  Batching,
   Bridge,
   Contact,
   Delivery,

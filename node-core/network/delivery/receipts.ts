@@ -35,6 +35,8 @@ export function createReceipts(
   transmit: Sender['transmit'],
 ) {
   const waiting = new Map<string, Result[]>()
+  /** The waiting receipts that confirm something whose delivery its sender may be watching. */
+  const watched = new Set<string>()
 
   function plan(account: Did, to: Did, count: number, pauses: number): void {
     tasks.soon(`receipt ${account} ${to}`, PAUSE_MS, () => send(account, to, count, pauses))
@@ -43,17 +45,19 @@ export function createReceipts(
     const all = waiting.get(account + to) ?? []
     if (all.length > count && pauses < MAX_PAUSES) return plan(account, to, all.length, pauses + 1)
     waiting.delete(account + to)
+    const route = { mailbox: true, purpose: 'receipt', isUnseen: !watched.delete(account + to) } as const
     while (all.length > 0) {
       const body = toCbor({ results: all.splice(0, RESULTS_PER_RECEIPT) })
       const payload = { id: toBase32(random(16)), type: receiptMessage.type, time: clock.now(), body }
-      await transmit(account, to, payload, tasks.signal, { mailbox: true, purpose: 'receipt' }).catch(ignoreErrors())
+      await transmit(account, to, payload, tasks.signal, route).catch(ignoreErrors())
     }
   }
 
-  return (account: Did, to: Did, one: Result): void => {
+  return (account: Did, to: Did, one: Result, isUnseen = false): void => {
     if (waiting.size >= MAX_WAITING_SENDERS) return
     const results = waiting.get(account + to) ?? []
     waiting.set(account + to, results)
+    if (!isUnseen) watched.add(account + to)
     if (results.push(one) === 1) plan(account, to, 1, 1)
   }
 }

@@ -52,14 +52,23 @@ export interface Contact extends Addresses {
 
 /**
  * Decides how long an envelope may wait to share a mail. `removal` takes something away. `minor` is a like, or what an author
- * passes on. `repair` asks for something that is missing, or supplies it. Whatever a person writes has none.
+ * passes on. `repair` asks for something that is missing, or supplies it. `addition` is about a new member, friend or
+ * invite link. `counts` holds only totals, which the next `counts` of its stream replaces. Whatever a person writes has none.
  */
-export type Purpose = 'removal' | 'receipt' | 'minor' | 'repair'
+export type Purpose = 'removal' | 'receipt' | 'minor' | 'repair' | 'addition' | 'counts'
+/** What a mailbox needs in order to decide how long an envelope waits. */
+export interface Batching {
+  readonly purpose?: Purpose | undefined
+  readonly stream?: string | undefined
+  /** How many people get the message. */
+  readonly recipients?: number | undefined
+  /** For a receipt: no screen shows its arrival. */
+  readonly isUnseen?: boolean | undefined
+}
 /** What a transport may know about an envelope. */
-export interface Sending {
+export interface Sending extends Batching {
   /** The sender. */
   readonly account: Did
-  readonly purpose?: Purpose | undefined
   /** A mailbox has the message or will take it, so a slow connection is not worth waiting for. */
   readonly hasMailbox?: boolean
 }
@@ -217,7 +226,7 @@ export interface SendOptions {
   readonly lasting?: boolean
   /** When the text was written, if this message is a later copy. A restore holds copies of text that is older than its backup. */
   readonly written?: number | undefined
-  /** An urgent or lasting message is always a `removal`. */
+  /** A lasting message is always a `removal`, and an urgent one by default. */
   readonly purpose?: Purpose | undefined
   /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
   readonly answers?: readonly ExpectedRequest[]

@@ -265,7 +265,7 @@ export function createMail(
     reaches: (to) => routes.size > 0 && to.mail !== undefined,
     async send({ account: who, mail }, bytes, signal, about) {
       if (!mail) throw new VivimError('peer-unreachable')
-      await routeOf(about.account).sendEnvelope(who, mail, bytes, signal, about.purpose)
+      await routeOf(about.account).sendEnvelope(who, mail, bytes, signal, about)
       return undefined
     },
     async sendToMany(account, to, bytes, signal) {
@@ -334,9 +334,13 @@ export function createMail(
       await review().finally(started.resolve)
     },
     flush: async () => void (await Promise.all([...routes.values()].map(({ spool }) => spool.flush()))),
-    sendWaiting() {
-      const all = [...routes.values()].map((route) => route.sendWaiting())
-      return { messages: all.reduce((sum, { messages }) => sum + messages, 0), isSending: all.some((one) => one.isSending) }
+    sendWaiting(isEarlierSending) {
+      const all = [...routes.values()].map((route) => route.sendWaiting(isEarlierSending))
+      return {
+        messages: all.reduce((sum, { messages }) => sum + messages, 0),
+        isSending: all.some((one) => one.isSending),
+        needsTime: all.some((one) => one.needsTime),
+      }
     },
     closeAccount: ({ did }) => exclusive(() => close(did)),
     async stop() {

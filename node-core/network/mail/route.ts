@@ -11,7 +11,7 @@ import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { MAX_BACKLOG_DELAY_MS } from '../../util/foreground.ts'
-import type { Mailboxes, Purpose, TransportHost } from '../delivery/index.ts'
+import type { Batching, Mailboxes, TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
 import { type bouncedIn, isTaggedFor } from './format.ts'
 import { createLink, type Link } from './link.ts'
@@ -255,14 +255,15 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
 
   return {
     spool,
-    async sendEnvelope(who: Did, to: Mailboxes, bytes: Uint8Array, signal: AbortSignal, purpose?: Purpose): Promise<void> {
+    async sendEnvelope(who: Did, to: Mailboxes, bytes: Uint8Array, signal: AbortSignal, about: Batching): Promise<void> {
+      const { purpose } = about
       const item = { kind: 'envelope', bytes } as const
       // While no relay works, a message stays in the outbox, which says so and tries other routes. A receipt has no such place.
       if (!purpose || (purpose !== 'receipt' && senders().every((link) => link.status().problem)))
         return spool.send(to, item, signal)
       // A newcomer's first messages can come with their request to join, which does not count as hearing from them.
       const heard = (await delivery.lastHeard(account, who)) ?? (purpose === 'receipt' ? clock.now() : 0)
-      return spool.send(to, item, signal, { purpose, isAway: heard < clock.now() - AWAY_MS })
+      return spool.send(to, item, signal, { ...about, isAway: heard < clock.now() - AWAY_MS })
     },
     upload: uploader.upload,
     charge: uploader.charge,
@@ -323,14 +324,15 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       bounces: notes.bounces.filter(({ time }) => time + BOUNCES.age > clock.now()),
       skipped: skipped(),
     }),
-    sendWaiting(): Unsent {
-      quiet.run('flush', () => spool.flush())
+    sendWaiting(isOutboxSending: boolean): Unsent {
+      // Receipts and likes must not use up the relay's rate before posts and replies, whose mails can also carry them.
+      if (!isOutboxSending) quiet.run('flush', () => spool.flush())
       const messages = spool.waiting()
       const isSigningUp = isProvisioning && active().length === 0
       const isUploading = messages > 0 && active().some((link) => link.waitFor(0) < Infinity)
       // Unread mail may hold a friend's request, whose answer would otherwise wait for the next start.
       const isCollecting = isReady() ? collector.isBusy() || ownMail.isBusy() : active().some((link) => link.isConnecting())
-      return { messages, isSending: isSigningUp || isUploading || isCollecting }
+      return { messages, isSending: isSigningUp || isUploading || isCollecting, needsTime: spool.isDraining() }
     },
     /** Stops collecting, and gives the receipts and messages that wait a last chance to leave. */
     async stop(): Promise<void> {

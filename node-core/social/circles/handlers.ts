@@ -278,7 +278,10 @@ export function circleHandlers(
         if (!('from' in found)) return
         batch.put(invitations, circle, { ...found, accepted: true })
         const proof = await delivery.sign(account, joinStatement, { circle })
-        delivery.send(batch, account, circleCommand, { circle, command: { action: 'accept' }, proof }, [found.from])
+        const signedProfile = await people.signedProfiles.own(account)
+        delivery.send(batch, account, circleCommand, { circle, command: { action: 'accept' }, proof, signedProfile }, [
+          found.from,
+        ])
       })
       await joining.applyAccepted(account)
       return detail(account, circle)

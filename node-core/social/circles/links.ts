@@ -9,7 +9,7 @@ import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { notifyOfAnswer } from './notices.ts'
-import type { Owner } from './owner.ts'
+import { additionTo, type Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
 import type { ChangeListener, Circles } from './types.ts'
@@ -48,10 +48,8 @@ export function createLinks(
         const { epoch } = circle
         const since = epoch.number + 1
         batch.put(links, link, { ...stored, since })
-        await owner.rotate(batch, {
-          ...circle,
-          epoch: { ...epoch, links: [...(epoch.links ?? []), { since, expires, earlierPosts }] },
-        })
+        const open = [...(epoch.links ?? []), { since, expires, earlierPosts }]
+        await owner.rotate(batch, { ...circle, epoch: { ...epoch, links: open } }, additionTo(circle))
       }),
 
     closeLink: (account, id) =>
@@ -84,7 +82,7 @@ export function createLinks(
         if (terms && (terms.from === 0 || terms.since === undefined)) grantPosts(batch, circle, who, terms.from)
         batch.delete(links, linkId)
         // Using the link is consent. The person's node still takes the circle only through an invitation that it has accepted.
-        owner.sendInvitation(batch, circle, invited)
+        owner.sendInvitation(batch, circle, invited, 'addition')
         await owner.saveMember(batch, withoutLink(circle, link?.since), joinedFrom(circle, invited))
         return circle
       })

@@ -94,10 +94,11 @@ export function receiveFromOwners(
 
   async function applyCards(
     account: Did,
-    { cards: { cards, names = [] } }: Extract<FromOwner, { cards: unknown }>,
+    { cards: { cards, names = [], profiles = [] } }: Extract<FromOwner, { cards: unknown }>,
   ): Promise<void> {
     for (const card of cards)
       await delivery.learn(account, card).catch(ignoreErrors('record-invalid', 'record-expired', 'proof-invalid'))
+    await people.signedProfiles.learn(account, profiles)
     await rememberNames(people, account, names)
   }
 

@@ -7,7 +7,7 @@ import { MAX_PINS } from '../../contract/api/social/feed.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { postId, symmetricKey } from '../../contract/social/post.ts'
 import { control, defineMessage, defineStatement } from '../../network/delivery/index.ts'
-import { givenName } from '../people/index.ts'
+import { givenName, signedProfile } from '../people/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
 
 export const CARDS_PER_MESSAGE = 20
@@ -53,7 +53,7 @@ export const circleUpdate = defineMessage(
   }),
   { ...fromOwner, allowance: 'control' },
 )
-/** Contact cards, with which members reach each other while the owner is offline. @since 0.1.0 */
+/** Contact cards, with which members reach each other while the owner is offline, and the members' signed profiles. @since 0.1.0 */
 export const circleCards = defineMessage(
   'circle.cards',
   control.members,
@@ -61,6 +61,7 @@ export const circleCards = defineMessage(
     nonce: circleId,
     cards: z.array(card).max(CARDS_PER_MESSAGE),
     names: z.array(givenName).max(CARDS_PER_MESSAGE).optional(),
+    profiles: z.array(statement).max(CARDS_PER_MESSAGE).optional(),
   }),
   fromOwner,
 )
@@ -69,7 +70,14 @@ export const circleCards = defineMessage(
 export const circleCommand = defineMessage(
   'circle.command',
   control.members,
-  z.object({ circle: circleId, command, card: card.optional(), name: givenName.optional(), proof: statement.optional() }),
+  z.object({
+    circle: circleId,
+    command,
+    card: card.optional(),
+    name: givenName.optional(),
+    proof: statement.optional(),
+    signedProfile,
+  }),
   { ...toOwner, allowance: 'control' },
 )
 /**

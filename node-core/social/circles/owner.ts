@@ -50,6 +50,10 @@ import {
 } from './store.ts'
 import type { ChangeListener } from './types.ts'
 
+/** The cards and profiles of one message stay below this, so that a large profile cannot make it fail. */
+const CARDS_BYTES = 160 * 1024
+
+const sizeOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, { length }) => sum + length, 0)
 const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
 /** Everyone who gets the key from the owner. */
 const othersIn = (circle: StoredCircle): Member[] =>
@@ -57,20 +61,28 @@ const othersIn = (circle: StoredCircle): Member[] =>
 const rotationTime = (circle: StoredCircle): number =>
   hasCurrentKey(circle) && !circle.unannounced ? circle.epoch.created + circle.settings.rotateDays * DAY : 0
 
+/** The next update also announces a merge, which may hold a removal, unless the key was made for the current list. */
+export const additionTo = (circle: StoredCircle): Addition => (rotationTime(circle) > 0 ? 'addition' : undefined)
+
 const withoutAuthor = ({ by: _, ...member }: Member): Member => member
 const withAuthor = (member: Member, owner: Did, from: string, { action }: Command): Member =>
   from !== owner && isDid(from) && (action === 'remove' || action === 'assign') ? { ...member, by: from } : withoutAuthor(member)
 
+/** Lets the messages about a change wait for others, to share their mails. */
+type Addition = 'addition' | undefined
+/** What a `circle.command` can bring with it. */
+type Attached = Partial<Record<'card' | 'proof' | 'signedProfile', Uint8Array | undefined>>
+
 export interface Owner {
-  /** Stores the circle under a new key, and sends all of it to the members. */
-  rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>): Promise<void>
+  /** Stores the circle under a new key, and sends all of it to the members. `addition`: the change takes nothing from anyone. */
+  rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>, purpose?: Addition): Promise<void>
   /** Stores a changed register under a new key, and tells everyone concerned. */
   saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void>
-  sendInvitation(batch: RecordBatch, circle: StoredCircle, invited: Member): void
+  sendInvitation(batch: RecordBatch, circle: StoredCircle, invited: Member, purpose?: Addition): void
   /** Sends a member the whole circle, or a former member their removal. Error: `not-found`. */
   sendAgain(account: Did, circle: string, who: string): Promise<void>
   /** Applies a command by `from`. Errors: those of `applyCommand`. */
-  execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array, proof?: Uint8Array): Promise<void>
+  execute(account: Did, circle: string, from: string, command: Command, attached?: Attached): Promise<void>
   /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
   rotateDue(account: Did): Promise<number>
 }
@@ -116,7 +128,7 @@ export function createOwner(
     batch: RecordBatch,
     circle: StoredCircle,
     to: readonly Member[],
-    { only, ...forNewMember }: { only?: Member } & Pick<Update, 'pins' | 'posts'> = {},
+    { only, purpose, ...forNewMember }: { only?: Member; purpose?: Addition } & Pick<Update, 'pins' | 'posts'> = {},
   ): Promise<void> {
     if (to.length === 0) return
     const { id, owner, nonce, settings, epoch, members } = circle
@@ -133,7 +145,7 @@ export function createOwner(
       complete: !only,
       ...forNewMember,
     }
-    delivery.send(batch, owner, circleUpdate, body, idsOf(to))
+    delivery.send(batch, owner, circleUpdate, body, idsOf(to), { purpose })
   }
 
   async function sendCards(
@@ -141,6 +153,7 @@ export function createOwner(
     { owner, nonce }: StoredCircle,
     of: readonly Member[],
     to: readonly Member[],
+    purpose?: Addition,
   ): Promise<void> {
     if (to.length === 0) return
     for (let at = 0; at < of.length; at += CARDS_PER_MESSAGE) {
@@ -149,28 +162,35 @@ export function createOwner(
       const contacts = await Promise.all(ids.filter((id) => id !== owner).map((id) => delivery.contact(owner, id)))
       const cards = contacts.flatMap((contact) => (contact ? [contact.bytes] : []))
       const names = await givenNames(people, owner, ids)
-      delivery.send(batch, owner, circleCards, { nonce, cards, names }, idsOf(to))
+      const profiles: Uint8Array[] = []
+      for (const id of ids) {
+        const profile = await people.signedProfiles.find(batch, owner, id)
+        if (profile && sizeOf([...cards, ...profiles, profile]) <= CARDS_BYTES) profiles.push(profile)
+      }
+      delivery.send(batch, owner, circleCards, { nonce, cards, names, profiles }, idsOf(to), { purpose })
     }
   }
 
-  async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1]): Promise<void> {
+  async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1], purpose?: Addition): Promise<void> {
     if (before.epoch && isFromBackup(membership, before.owner, before.id)) throw new VivimError('members-awaited')
     const { unannounced = [], ...rest } = before
     const circle = await withNewEpoch(batch, rest)
     batch.put(circles, circle.id, circle)
-    await sendUpdate(batch, circle, othersIn(circle))
+    await sendUpdate(batch, circle, othersIn(circle), { purpose })
     for (const who of unannounced) if (findMember(circle, who)?.state === 'removed') await refresh(batch, circle, who)
   }
 
-  function sendInvitation(batch: RecordBatch, circle: StoredCircle, { id, role, version }: Member): void {
+  function sendInvitation(batch: RecordBatch, circle: StoredCircle, { id, role, version }: Member, purpose?: Addition): void {
     const { owner, nonce, settings } = circle
     const memberCount = activeMembers(circle.members).length
-    if (role !== 'owner') delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount }, [id])
+    if (role !== 'owner')
+      delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount }, [id], { purpose })
   }
 
   async function sendWhole(batch: RecordBatch, circle: StoredCircle, member: Member): Promise<void> {
     const others = circle.members.filter(({ id, state }) => id !== member.id && state !== 'removed')
-    await sendCards(batch, circle, others, [member])
+    // The update does not wait, so its mail takes the cards.
+    await sendCards(batch, circle, others, [member], 'addition')
     const heads = await reconcile.heads(circle.owner, circleScope(circle.id), circle.settings.history ? 0 : member.since)
     const posts = heads.filter(({ removed }) => !removed).length
     const pins = await signedPins(delivery, batch, circle.owner, circle)
@@ -189,10 +209,11 @@ export function createOwner(
     const { id, state, version, by } = member
     const readers = othersIn(circle)
     const others = readers.filter((other) => other.id !== id)
+    const purpose = isReduction(findMember(before, id), member) ? undefined : additionTo(before)
     if (state === 'invited') sendInvitation(batch, circle, member)
     if (state === 'removed') delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version, by }, [id])
-    else await sendCards(batch, circle, [member], others)
-    await sendUpdate(batch, circle, others, { only: member })
+    else await sendCards(batch, circle, [member], others, purpose)
+    await sendUpdate(batch, circle, others, { only: member, purpose })
     if (idsOf(readers).includes(id)) await sendWhole(batch, circle, member)
     if (state === 'active' && findMember(before, id)?.state !== 'active')
       for (const post of await anonymousPostsSince(batch, circle.id, member.since))
@@ -214,7 +235,7 @@ export function createOwner(
     await sendWhole(batch, circle, member)
   }
 
-  const apply: Owner['execute'] = async (account, id, from, command, card, proof) => {
+  const apply: Owner['execute'] = async (account, id, from, command, { card, proof, signedProfile } = {}) => {
     const before = await context.records(account).update(async (batch) => {
       const circle = await batch.get(circles, id)
       if (circle?.owner !== account) throw new VivimError('not-found')
@@ -225,6 +246,7 @@ export function createOwner(
       if (member && isReduction(findMember(circle, member.id), member)) markProtective()
       if (card) await delivery.learn(account, card)
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
+      if (member && command.action === 'accept') people.signedProfiles.keep(batch, member.id, signedProfile)
       if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
       if (member) await saveMember(batch, circle, withAuthor(member, account, from, command))
       // A member who accepts again may have lost the circle.
@@ -258,7 +280,7 @@ export function createOwner(
     const circle = name && (await context.records(account).get(circles, body.circle))
     if (name && circle && command.action === 'invite' && applyCommand(circle, from, command))
       await rememberNames(people, account, [{ ...name, id: command.who }])
-    await execute(account, body.circle, from, body.command, body.card, body.proof)
+    await execute(account, body.circle, from, body.command, body)
     // A former member never confirms the list, so the hold must not wait for them.
     if (isLeaving && isDid(from)) await membership.confirm(account, body.circle, from)
   })

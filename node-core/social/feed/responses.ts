@@ -112,7 +112,8 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     limits: () => ({ items: 100_000, bytes: 100_000_000 }),
   })
   /** The counts that a post's author last reported. */
-  const totals = createSharedCache<{ likes: number; reshares: number }>(context, {
+  /** `written` is the time of the last message that changed them. */
+  const totals = createSharedCache<{ likes: number; reshares: number; written?: number | undefined }>(context, {
     name: 'feed.totals',
     source: 'none',
     subject: { post: 'key' },

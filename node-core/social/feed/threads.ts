@@ -4,11 +4,13 @@
  * whole circle: see `member-replies.ts`.
  */
 
+import { LRUCache } from 'lru-cache'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { pairScope } from '../reconcile/index.ts'
 import { postIdOf } from '../sharing/index.ts'
@@ -73,6 +75,14 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
   const early = createEarlyUpdates(deps.context)
 
+  /** By account and post: the latest message that holds only counts. */
+  const lastCounts = new LRUCache<string, string>(entryLimit(10_000))
+  async function replaceCounts(batch: RecordBatch, key: string, message: string): Promise<void> {
+    const earlier = lastCounts.get(key)
+    if (earlier) await delivery.cancel(batch, earlier)
+    batch.afterCommit(() => void lastCounts.set(key, message))
+  }
+
   /** Queues a change for the audience, if the post is the account's own. Returns the message's id. */
   async function relay(
     batch: RecordBatch,
@@ -86,10 +96,13 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
     if (to.length === 0) return undefined
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
-    return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to, {
+    const isCounts = Object.keys(change).length === 0
+    const id = delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to, {
       group: await sharing.groupsOf(account, post.id),
-      purpose: update.deleted.length > 0 ? 'removal' : tracked || update.outcome ? undefined : 'minor',
+      purpose: update.deleted.length > 0 ? 'removal' : tracked || update.outcome ? undefined : isCounts ? 'counts' : 'minor',
     })
+    if (isCounts) await replaceCounts(batch, `${account} ${post.id}`, id)
+    return id
   }
 
   /**
@@ -224,7 +237,8 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     await responses.put(account, post, { id, kind: 'removed', post: refOf(post), author: post.author, revision: FINAL })
   }
 
-  const apply = (account: Did, from: string, update: ThreadUpdate): Promise<void> =>
+  /** `written` is the time of a queued message. It may have waited in a mail while later counts came over a connection. */
+  const apply = (account: Did, from: string, update: ThreadUpdate, written?: number): Promise<void> =>
     withPost(account, update.post, async () => {
       const { post: id, replies, deleted, likes, reshares, outcome } = update
       const post = (await posts.find(account, id))?.post
@@ -243,17 +257,18 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         await responses.put(account, post, pinOf(post, outcome))
       const before = await responses.totals.get(account, id)
       if (before?.likes === likes && before.reshares === reshares) return
-      await responses.totals.put(account, id, { likes, reshares })
+      if (written && written < (before?.written ?? 0)) return
+      await responses.totals.put(account, id, { likes, reshares, written: written ?? before?.written })
     })
 
-  delivery.on(threadMessage, async ({ account, from, body, wasParked }) => {
+  delivery.on(threadMessage, async ({ account, from, time, body, wasParked }) => {
     if (await people.isBlocked(account, from)) {
       const { post, deleted, likes, reshares } = body
       if (deleted.length === 0) throw new VivimError('forbidden')
       return await apply(account, from, { post, replies: [], deleted, likes, reshares })
     }
     if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from, wasParked)
-    await apply(account, from, body)
+    await apply(account, from, body, time)
   })
 
   /** Applies the updates that came before this post. */

@@ -18,7 +18,7 @@ import { catchUpInvites } from './catch-up.ts'
 import { type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createDismissals, dismissed } from './dismissed.ts'
 import { createEarlyMessages } from './early.ts'
-import { grantedMessage, type Redeemed, redeemRequest } from './messages.ts'
+import { grantedMessage, type Redeemed, redeemBody, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
 import type { Invites, ShareListener } from './types.ts'
 
@@ -95,7 +95,7 @@ export function acceptInvites(
     await delivery.resolve(account, link, signal)
     // A user who still waits for the answer can choose whether to ask.
     const ask = entry.ask !== undefined || (await records(account).get(accepted, inviter))?.early !== undefined
-    const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account), ask }
+    const body = once && (await redeemBody(people, account, once.secret, ask))
     return await settleWith(body && (await delivery.request(account, inviter, redeemRequest, body, signal)))
   }
 

@@ -15,7 +15,7 @@ import { defineStatement, type ShortInvite } from '../../network/delivery/index.
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { InvitesDeps } from './deps.ts'
 import { inviteIdOf } from './issued.ts'
-import { type Redeem, type Redeemed, redeemRequest } from './messages.ts'
+import { type Redeem, type Redeemed, redeemBody, redeemRequest } from './messages.ts'
 import type { PrekeySource } from './types.ts'
 
 /** The largest queued message, padded and encrypted. */
@@ -117,7 +117,7 @@ export function createInviteMail(
     onReply: (handler) => void replyHandlers.push(handler),
     async request(account, { account: to, once, mail: addresses, prekey }, accepted, payload) {
       if (!addresses) return
-      const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account), ask: true }
+      const body = once && (await redeemBody(people, account, once.secret, true))
       const carried = payload && prekey && (await hpkeSeal('invite', `${account} ${to}`, payload, prekey))
       await mail.introduce(
         account,

@@ -133,6 +133,7 @@ export function issueInvites(
     if (!invite.welcomed) {
       await people.remember(account, from, body.profile)
       await people.befriend(account, from, { isInviter: true, hasAgreed: arrived !== undefined })
+      if (circle) await records(account).update((batch) => people.signedProfiles.keep(batch, from, body.signedProfile))
       if (circle)
         await circles.admit(account, circle, from, id).catch(async (error: unknown) => {
           // The circle was deleted or is full, or the person is a member.

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { inviteFailures } from '../../contract/api/social/invites.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
-import { remoteProfile } from '../people/index.ts'
+import { type People, remoteProfile, signedProfile } from '../people/index.ts'
 
 export const MAX_MORE_CIRCLES = 10
 const circle = z.string().max(64)
@@ -23,6 +23,8 @@ export const redeemRequest = defineRequest(
   z.object({
     secret: z.instanceof(Uint8Array),
     profile: remoteProfile,
+    /** For the other members, if the invite leads to a circle. */
+    signedProfile,
     /** If the invite is used or has expired, the inviter is to be asked. */
     ask: z.boolean().optional(),
   }),
@@ -38,6 +40,17 @@ export const redeemRequest = defineRequest(
     welcome,
   ]),
 )
+export const redeemBody = async (
+  people: Pick<People, 'introduction' | 'signedProfiles'>,
+  account: Did,
+  secret: Uint8Array,
+  ask: boolean,
+): Promise<z.output<typeof redeemRequest.schema>> => ({
+  secret: new Uint8Array(secret),
+  profile: await people.introduction(account),
+  signedProfile: await people.signedProfiles.own(account),
+  ask,
+})
 export type Redeemed = z.output<typeof redeemRequest.reply>
 /** `arrived` is when the account's relay stored a request that came by mail. */
 export type Redeem = (account: Did, from: Did, body: z.output<typeof redeemRequest.schema>, arrived?: number) => Promise<Redeemed>

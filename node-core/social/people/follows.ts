@@ -6,7 +6,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { takesPublic } from '../../contract/social/actor-kind.ts'
-import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
+import { type Incoming, isDid, type MessageKind, type Purpose } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { blocked, followers, following, muted, removedFollowers } from './collections.ts'
@@ -51,13 +51,15 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
     await records(account).update(async (batch) => {
       if (await batch.get(blocked, from)) throw new VivimError('forbidden')
+      // A friend by invite is a follower already, and more mail for them usually follows.
+      const purpose = (await batch.get(followers, from))?.follow === '' ? 'addition' : undefined
       batch.put(followers, from, { follow })
       if ((await batch.get(removedFollowers, from)) !== undefined) batch.delete(removedFollowers, from)
       await directory.keep(batch, account, from)
       keepStatement(batch, 'following', from, theirs)
       const profile = await introduction(account)
       const proof = await signRelation(deps, account, { relation: 'follower', who: from, profile })
-      delivery.send(batch, account, acceptMessage, { follow, profile, proof }, [from])
+      delivery.send(batch, account, acceptMessage, { follow, profile, proof }, [from], { purpose })
     })
     for (const listener of listeners) await listener(account, from)
   }
@@ -70,13 +72,13 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow }, [from])),
   })
 
-  async function follow(batch: RecordBatch, account: Did, id: string): Promise<void> {
+  async function follow(batch: RecordBatch, account: Did, id: string, purpose?: Purpose): Promise<void> {
     if (id === account) throw new VivimError('bad-request', 'You cannot follow yourself.')
     if (await batch.get(blocked, id)) throw new VivimError('forbidden', 'Unblock this person first.')
     if ((await batch.get(following, id))?.state === 'accepted') return
     const profile = await introduction(account)
     const proof = await signRelation(deps, account, { relation: 'following', who: id, profile })
-    const sent = delivery.send(batch, account, followMessage, { profile, proof }, [id])
+    const sent = delivery.send(batch, account, followMessage, { profile, proof }, [id], { purpose })
     batch.put(following, id, { state: 'pending', follow: sent })
     await directory.keep(batch, account, id)
   }
@@ -86,7 +88,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     exclusive(`${account} ${id}`, async () => {
       await records(account).update(async (batch) => {
         const before = await batch.get(following, id)
-        if (before ? !isAsked || !before.follow : !keepsUnfollow) await follow(batch, account, id)
+        // An inviter's follow shares the mail with the reply to the invite.
+        if (before ? !isAsked || !before.follow : !keepsUnfollow)
+          await follow(batch, account, id, isInviter ? 'addition' : undefined)
         const own = await batch.get(following, id)
         if (own?.state === 'pending')
           batch.put(following, id, { ...own, state: hasAgreed ? 'accepted' : 'pending', byInvite: true })

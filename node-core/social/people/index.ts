@@ -13,6 +13,7 @@ export {
   rejectMessage,
   remoteProfile,
   reportMessage,
+  signedProfile,
   unfollowMessage,
 } from './messages.ts'
 export { isProfileHeld, storedProfile } from './restore-hold.ts'

@@ -29,6 +29,8 @@ export const relationStatement = defineStatement(
     profile: remoteProfile,
   }),
 )
+/** A `people.relation-statement` of the relation `profile`. One that is too large is ignored. */
+export const signedProfile = proof.optional().catch(undefined)
 /** The asker's own statements about the follows that still hold, each with the follow's id. */
 export const keptRelations = z.array(z.object({ proof, follow: z.string().max(2048) })).max(3)
 

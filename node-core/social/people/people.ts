@@ -17,6 +17,7 @@ import { recoverRelations } from './recovery.ts'
 import { relationHandlers } from './relations.ts'
 import { createRequests } from './requests.ts'
 import { publicProfile } from './rules.ts'
+import { createSignedProfiles } from './signed-profiles.ts'
 import type { People } from './types.ts'
 
 /**
@@ -72,6 +73,7 @@ export function createPeople(
     ...profile,
     ...directory,
     ...createLookups(context, directory),
+    signedProfiles: createSignedProfiles(deps, directory),
     isBlocked,
     blocked: async (account) => [...(await keysOf(account, blocked))],
     isHidden,

@@ -14,7 +14,7 @@ import { followers, following, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { createHandles } from './handles.ts'
 import { profileMessage, profileRequest } from './messages.ts'
-import { keepStatement, signRelation } from './recovery.ts'
+import { keepStatement, keptStatement, signRelation } from './recovery.ts'
 import { shownProfile, storedProfile } from './restore-hold.ts'
 import { personOf, publicProfile } from './rules.ts'
 import type { OwnProfile } from './types.ts'
@@ -69,7 +69,8 @@ export function createProfile(deps: PeopleDeps) {
 
   const mayKeep = createRateLimiter(clock, PROFILE_STATEMENTS_PER_HOUR)
   delivery.on(profileMessage, async ({ account, from, body: { proof } }) => {
-    if (proof && (await records(account).get(following, from)) && mayKeep(account, from))
+    const isWanted = (await records(account).get(following, from)) ?? (await keptStatement(records(account), 'profile', from))
+    if (proof && isWanted && mayKeep(account, from))
       await records(account).update((batch) => keepStatement(batch, 'profile', from, proof))
   })
 

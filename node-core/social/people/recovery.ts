@@ -3,7 +3,7 @@
  * The signatures keep a stranger from claiming to be followed.
  */
 import { z } from 'zod'
-import { defineCollection, lastWriter, type RecordBatch } from '../../base/records/index.ts'
+import { defineCollection, lastWriter, type RecordBatch, type RecordReader } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { handle } from '../../contract/social/person.ts'
@@ -37,6 +37,11 @@ export function keepStatement(
 ): void {
   if (proof) batch.put(keptStatements, `${relation} ${signer}`, proof)
 }
+export const keptStatement = (
+  records: RecordReader,
+  relation: Statement['relation'],
+  signer: string,
+): Promise<Uint8Array | undefined> => records.get(keptStatements, `${relation} ${signer}`)
 /** Signs a statement for a contact to keep. Undefined for a Fediverse account, which cannot return it. */
 export const signRelation = async (
   { delivery }: PeopleDeps,

@@ -55,6 +55,17 @@ export interface Relation {
   hidden: boolean
 }
 
+/** Profiles that anyone can pass on, because their owners have signed them. */
+export interface SignedProfiles {
+  /** Safe inside `records.update`. Undefined while the account has no profile, as after a recovery. */
+  own(account: Did): Promise<Uint8Array | undefined>
+  /** Keeps what `who` sent, unverified. A profile that they announce later replaces it. */
+  keep(batch: RecordBatch, who: Did, statement: Uint8Array | undefined): void
+  find(batch: RecordBatch, account: Did, who: Did): Promise<Uint8Array | undefined>
+  /** Remembers each profile as its signer's, and skips invalid statements. Never call it inside `records.update`. */
+  learn(account: Did, statements: readonly Uint8Array[]): Promise<void>
+}
+
 /** Every `id` is an actor id. Only `resolve` waits for the network. */
 export interface People {
   /** As others may see it: see `restore-hold.ts`. */
@@ -75,6 +86,7 @@ export interface People {
   /** Calls `listener` after a profile outside the log changes, with the account's local number. No `id` means several. */
   onProfile(listener: (account: number, id?: string) => void): void
   remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
+  readonly signedProfiles: SignedProfiles
   /** Names the inviter by the handle in an invite link, until their profile is known. Ignores text without a link. */
   noteInviter(account: Did, text: string): Promise<void>
   /** Accepted follows only, here and in the next four methods. The two lists leave out friends on Delta Chat. */

@@ -15,13 +15,14 @@ import { entryLimit } from '../../../util/lru-limit.ts'
 import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
 import type { HomeRole } from '../home-role.ts'
-import type { Delivery, Groups, Purpose, SendOptions } from '../types.ts'
+import type { Delivery, Groups, Purpose, SendOptions, Transport } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, CARD_CHANGED, isDid } from '../wire/message.ts'
 import { isFinal } from './failures.ts'
 import type { GroupCheck } from './group-check.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
 import { type Attempt, createQueue, type MailboxUse, type Queue } from './queue.ts'
+import { createReceiptWait } from './receipt-wait.ts'
 import { isHeldByRestore } from './restore-hold.ts'
 import type { QueuedMessage, QueueRow, Target } from './rows.ts'
 import type { Sender } from './sender.ts'
@@ -53,6 +54,7 @@ interface Mailed {
 interface OutboxDeps {
   role: HomeRole
   contacts: Contacts
+  transports: readonly Transport[]
   sender: Sender
   groups: GroupCheck
   tasks: Scheduler
@@ -100,13 +102,14 @@ function splitRecipients(recipients: readonly ActorId[], given: Groups = null): 
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { role, contacts, sender, groups: { check, heldBackup }, tasks, grew }: OutboxDeps,
+  { role, contacts, transports, sender, groups: { check, heldBackup }, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
   const progress = new Map<Did, Progress>()
   const cache = new LRUCache<string, Promise<Message | undefined>>({ max: 32, ttl: 1000 })
   const queue = createQueue(context, { tasks, attempt, progressed })
+  const holdUntilRead = createReceiptWait(clock, { transports, tasks, resume: queue.resume })
   const keysInBatch = new WeakMap<RecordBatch, string[]>()
   /** Message keys by account and list of files. A share to named people is one message for each of them. */
   const withSameFiles = new LRUCache<string, string[]>({ max: 64 })
@@ -136,7 +139,7 @@ export function createOutbox(
     // The message was cancelled for this recipient. There is no state for that, so it counts as done.
     if (!message.to.includes(to)) return 'delivered'
 
-    const { id, type, time, body, answers } = message
+    const { id, type, time, body, answers, stream } = message
     // The news of a device's revocation must not wait for the decision about that device's changes either.
     const isWithdrawal = message.lasting === true
     if (!isWithdrawal && type !== CARD_CHANGED && (await context.records(account).isUndecided())) return 'held'
@@ -144,14 +147,17 @@ export function createOutbox(
     const verdict = await check(account, to, message, use !== 'needed' || askedFor.has(name))
     if (verdict === 'drop') throw new VivimError('not-a-member')
     if (verdict === 'wait' || isHeldByRestore(message, await heldBackup(account))) return 'held'
+    if (use === 'timed' && holdUntilRead(account)) return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
-    const purpose = message.urgent || message.lasting ? 'removal' : use === 'timed' ? 'repair' : purposes.get(id)
+    const given = purposes.get(id)
+    const purpose = message.lasting || (message.urgent && !given) ? 'removal' : use === 'timed' ? 'repair' : given
     // The recipient asks for what it lacks, so a large message is not mailed again on a timer.
     const awaitsSummary = use === 'timed' && isLarge && isDid(to)
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
-      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose, isWithdrawal, onLastingKey }
+      const batching = { purpose, stream, recipients: message.to.length }
+      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, ...batching, isWithdrawal, onLastingKey }
       const { mailed, periodKey } = await sender.transmit(
         account,
         to,

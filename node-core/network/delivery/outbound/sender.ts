@@ -14,7 +14,7 @@ import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
 import type { Path, Paths } from '../paths.ts'
-import type { Bridge, Carrier, Contact, Purpose, Subject, Transport } from '../types.ts'
+import type { Batching, Bridge, Carrier, Contact, Subject, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import { type Payload, packPayload, sealEnvelope } from '../wire/envelope.ts'
@@ -46,10 +46,9 @@ interface SenderDeps {
   /** Aborts shortly before the node stops. Direct attempts then give way to the recipient's mailbox. */
   mailOnly: AbortSignal
 }
-interface Route {
+interface Route extends Batching {
   mailbox: boolean | 'only'
   ahead?: Ahead | undefined
-  purpose?: Purpose | undefined
   isWithdrawal?: boolean
   /** Called before an envelope leaves under the recipient's lasting key. */
   onLastingKey?: () => void
@@ -102,7 +101,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     const periodKey = keyAt(to.periods, earlier ?? now)?.key
     if (!periodKey) route.onLastingKey?.()
     const hasMailbox = !payload.replyKey && mailboxOf(to) !== undefined
-    const about = { account, purpose: route.purpose, hasMailbox }
+    const { purpose, stream, recipients, isUnseen } = route
+    const about = { account, purpose, stream, recipients, isUnseen, hasMailbox }
     let failure: VivimError | undefined
     for (const transport of usable) {
       // The mailbox of a former home node would swallow the message.
