@@ -96,7 +96,23 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
 
   let ending: 'closes' | 'closed' | undefined
   let shuttingDown = false
+  const stopped = new AbortController()
+  /** The node keeps sending while the question is open, and the app quits by itself once nothing is left. */
+  async function offerToFinish(count: number): Promise<void> {
+    const say = words()
+    const { response } = await dialog.showMessageBox({
+      type: 'question',
+      message: say('notice.unsent', { count: String(count) }),
+      detail: say('finish.text'),
+      buttons: [say('finish.wait'), say('finish.quit')],
+      defaultId: 0,
+      cancelId: 0,
+      signal: stopped.signal,
+    })
+    if (response === 1) await node.stop()
+  }
   node.onMessage((message) => {
+    if (message.type === 'still-sending') void offerToFinish(message.count)
     if (message.type !== 'unsent' || !ending || quiet() || !Notification.isSupported()) return
     const say = words()
     createNotification({ title: say('notice.unsent', { count: String(message.count) }), body: say('notice.unsent.text') }).show()
@@ -109,8 +125,13 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
     ending = 'closes'
     // A launch during shutdown reaches this exiting instance, so collect its request for a relaunch.
     const late: LaunchRequest[] = []
-    handover.take((handed) => void late.push(handed))
-    void node.stop().then(() => {
+    handover.take((handed) => {
+      late.push(handed)
+      // The next start sends what is left.
+      void node.stop()
+    })
+    void node.stop({ mayFinish: !shuttingDown }).then(() => {
+      stopped.abort()
       ending = 'closed'
       if (late.length > 0 && !shuttingDown) restart(late)
       // With no running node this is still inside the event, where Electron ignores a second quit (electron/electron#33643).
@@ -122,6 +143,7 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
     shuttingDown = true
     // Electron passes an event that its type definitions omit.
     if (event instanceof Object && 'preventDefault' in event && typeof event.preventDefault === 'function') event.preventDefault()
+    if (ending) void node.stop()
     app.quit()
   })
   // On Windows, the end of a session cannot be delayed. Close the store in the time left.

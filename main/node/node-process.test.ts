@@ -205,6 +205,20 @@ describe('the node’s child process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
+  it('is not killed while it finishes sending, until a plain stop follows', async () => {
+    const { node, child, timers } = stage()
+    const stopped = node.stop({ mayFinish: true })
+    child(0).say({ type: 'still-sending', count: 12 })
+    expect(timers.filter(({ cancelled }) => !cancelled)).toEqual([])
+    void node.stop()
+    expect(child(0).received).toEqual([{ type: 'stop', mayFinish: true }, { type: 'stop' }])
+    child(0).say({ type: 'still-sending', count: 12 })
+    expect(timers.at(-1)?.cancelled).toBe(false)
+    timers.at(-1)?.work()
+    await stopped
+    expect(child(0).killed).toBe(true)
+  })
+
   it('fails pending requests for its URL with “unavailable” when stopped before startup has finished', async () => {
     const { node, child } = stage()
     const gone = new AbortController()

@@ -38,8 +38,11 @@ export interface NodeProcess {
   start(): void
   /** Restarts the node gracefully. Calls to `address` wait until it is ready. */
   restart(): Promise<void>
-  /** Stops the node gracefully, or kills it after ten seconds. */
-  stop(): Promise<void>
+  /**
+   * Stops the node gracefully, or kills it after twenty seconds. With `mayFinish`, a node that reports `still-sending` gets the
+   * time that it needs, until a call without that option.
+   */
+  stop(options?: { mayFinish: boolean }): Promise<void>
 }
 export interface NodeProcessDeps {
   fork(): Child
@@ -72,6 +75,9 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
   /** Pending while a requested shutdown is in progress. */
   let closing: Promise<void> | undefined
   let ended: (() => void) | undefined
+  /** Whether the last request to stop lets the node finish sending. */
+  let mayFinish = false
+  let cancelKill: (() => void) | undefined
   let current: NodeState = { state: 'starting' }
   const restarts = createRestartPolicy()
   const listeners = new Set<(state: NodeState) => void>()
@@ -89,6 +95,7 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
     if (message.type === 'ready') origin = message.origin
     else if (message.type === 'failed') fail(errorOf(message))
     else if (message.type === 'replaced') void restart()
+    else if (message.type === 'still-sending' && mayFinish) cancelKill?.()
     else if (message.type === 'locked') address = undefined
     else if (message.type === 'session' && origin !== undefined) {
       const wasThere = address !== undefined
@@ -123,8 +130,15 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
     become({ state: 'starting' })
   }
 
+  function askToStop(last: Child, isPatient: boolean): void {
+    mayFinish = isPatient
+    cancelKill?.()
+    cancelKill = later(stopTimeoutMs, () => last.kill())
+    last.post({ type: 'stop', ...(isPatient && { mayFinish: true }) })
+  }
+
   /** Stops the running node and cancels any scheduled restart. */
-  const close = async (): Promise<void> => {
+  const close = async (isPatient = false): Promise<void> => {
     cancelRestart?.()
     const last = child
     if (!last) return
@@ -132,10 +146,10 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
       const end = new Promise<void>((resolve) => {
         ended = resolve
       })
-      const cancelKill = later(stopTimeoutMs, () => last.kill())
-      last.post({ type: 'stop' })
+      askToStop(last, isPatient)
       await end
-      cancelKill()
+      cancelKill?.()
+      mayFinish = false
       closing = undefined
     })()
     await closing
@@ -237,9 +251,10 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
       else go()
     },
     restart,
-    stop() {
+    stop(options) {
+      if (child && mayFinish && !options?.mayFinish) askToStop(child, false)
       stopping ??= (async () => {
-        await close()
+        await close(options?.mayFinish)
         become({ state: 'stopped' })
       })()
       for (const listener of [...listeners]) listener(current)

@@ -29,7 +29,7 @@ import { bearerTokens } from './bearer-tokens.ts'
 import { type CleanupStack, createCleanupStack } from './cleanup.ts'
 import { createFeatureContext } from './feature-context.ts'
 import { features, hostedAccess } from './features.ts'
-import { finishSending } from './finish-sending.ts'
+import { finishSending, type Patience } from './finish-sending.ts'
 import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
 import { internalApi } from './internal-api.ts'
@@ -100,7 +100,7 @@ export interface VivimNode extends AsyncDisposable {
   /** Names of all keychain entries the store may have created. */
   keychainEntries(): Promise<string[]>
   /** Call it before `close`. Sends what waits for a few seconds, and returns the number of messages that are left. */
-  finishSending(): Promise<number>
+  finishSending(patience?: Patience): Promise<number>
   close(): Promise<void>
 }
 
@@ -287,7 +287,7 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
       return keychainEntries(rows.map(({ device }) => device))
     },
     // In a cluster, another process takes over the queue.
-    finishSending: async () => (cluster ? 0 : await finishSending(hooks, store.scheduler)),
+    finishSending: async (patience) => (cluster ? 0 : await finishSending(hooks, store.scheduler, patience)),
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -57,7 +57,8 @@ const countReceived = ({ node }: Machine, counts: Record<string, number>): void 
       return true
     },
   })
-const kilobytesOf = (mails: typeof submitted): number => Math.round(mails.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1000)
+const kilobytesOf = (mails: typeof submitted): number =>
+  Math.round(mails.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1000)
 
 const receivedToForm: Record<string, number> = {}
 async function formCircle([owner, ...invited]: Machine[]): Promise<string> {

@@ -1,4 +1,5 @@
 /** The run loop of every node: in a terminal, in the background and in the desktop app. */
+import type { Patience } from '../../app/finish-sending.ts'
 import type { Reach, VivimNode } from '../../app/node.ts'
 import type { Config } from '../../config/config.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -22,6 +23,7 @@ interface RunOptions extends Pick<Reach, 'network'> {
   readonly port: 'none' | 'exact' | 'preferred'
   readonly overrides: SettingOverrides
   readonly wishes: OpenKeychainOptions
+  readonly patience?: Patience | undefined
   /** Runs before the node listens or contacts anyone. */
   prepare?(node: VivimNode, isPaired: boolean): void | Promise<void>
   /** Called once the node listens. The node runs until it resolves. */
@@ -55,7 +57,8 @@ export async function runNode(
       if (url) await writeAddress(config.dataDirectory, url)
       using _collecting = collectWhileIdle()
       const end = await options.until({ ...opened, config, url, isPaired })
-      if (end !== 'paired') return { end, unsent: end === 'stop' && network === 'all' ? await node.finishSending() : 0 }
+      if (end !== 'paired')
+        return { end, unsent: end === 'stop' && network === 'all' ? await node.finishSending(options.patience) : 0 }
     } finally {
       await removeAddress(config.dataDirectory)
     }

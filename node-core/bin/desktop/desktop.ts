@@ -41,6 +41,7 @@ const watch = { every: 500, grace: 1000 }
  */
 export async function createDesktop(port: Port, folder: string, environment: Environment, app: number): Promise<void> {
   const stopping = new AbortController()
+  const hurrying = new AbortController()
   const calledOff = new AbortController()
   const orders = createSystemEvents()
   const { promise: start, resolve: begin } = Promise.withResolvers<Start>()
@@ -55,6 +56,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
     const message = toNode.safeParse(data)
     if (!message.success) return
     if (keys.onMessage(message.data)) return
+    if (message.data.type === 'stop' && !message.data.mayFinish) hurrying.abort()
     if (message.data.type === 'stop') stopping.abort()
     else if (message.data.type === 'lock') lock.set(true)
     else if (message.data.type === 'unlock') lock.set(false)
@@ -71,7 +73,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
   )
   const first = await Promise.race([start, stopped])
   try {
-    if (first) await run(first, port, { folder, environment, stopping, stopped, calledOff, keys, lock, orders, proxy })
+    if (first) await run(first, port, { folder, environment, stopping, stopped, hurrying, calledOff, keys, lock, orders, proxy })
     process.exit(0)
   } catch (error) {
     const { code, title, detail } = toProblem(error)
@@ -86,6 +88,8 @@ interface RunDeps {
   readonly environment: Environment
   readonly stopping: AbortController
   readonly stopped: Promise<undefined>
+  /** Aborted when the app will not wait for the messages that are left. */
+  readonly hurrying: AbortController
   /** Aborted when the user cancels a restore. */
   readonly calledOff: AbortController
   readonly orders: SystemEvents
@@ -97,7 +101,7 @@ interface RunDeps {
 async function run(
   start: Start,
   port: Port,
-  { folder, environment, stopping, stopped, calledOff, orders, keys, lock, proxy }: RunDeps,
+  { folder, environment, stopping, stopped, hurrying, calledOff, orders, keys, lock, proxy }: RunDeps,
 ): Promise<void> {
   const { signal } = stopping
   // A non-interactive terminal that writes to the app's stderr.
@@ -143,6 +147,7 @@ async function run(
     // Apply any sync pause first, because a listening node contacts its peers immediately.
     prepare: orders.serve,
     until: serveApp,
+    patience: { signal: hurrying.signal, onOverdue: (count) => port.postMessage({ type: 'still-sending', count }) },
   })
   if (unsent > 0) port.postMessage({ type: 'unsent', count: unsent })
 

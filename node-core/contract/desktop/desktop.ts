@@ -23,8 +23,8 @@ export const toNode = z.discriminatedUnion('type', [
   }),
   /** Verify a backup and those it depends on, using the recovery phrase. */
   z.object({ type: z.literal('check-backup'), request: z.int().min(0), path: z.string().min(1).max(4096), phrase: secretInput }),
-  /** Close the store and exit. */
-  z.object({ type: z.literal('stop') }),
+  /** Close the store and exit. With `mayFinish`, the node first sends all that a relay will take, unless a plain `stop` follows. */
+  z.object({ type: z.literal('stop'), mayFinish: z.literal(true).optional() }),
   /** Set the background-work policy. */
   z.object({ type: z.literal('work-policy'), level: z.enum(['normal', 'saving', 'paused']), sync: z.boolean() }),
   /** After sleep or a network change: refresh sessions and poll other nodes. */
@@ -69,6 +69,8 @@ export const fromNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('network'), open: z.boolean(), failed: failedAnswer.optional() }),
   /** Startup failed for a reason that the user can fix. The process then exits. */
   z.object({ type: z.literal('failed'), code: z.string(), text: z.string() }),
+  /** After a `stop` with `mayFinish`: the node needs more than the usual time for these messages. */
+  z.object({ type: z.literal('still-sending'), count: z.int().positive() }),
   /** The node is stopping with messages that it could not send. */
   z.object({ type: z.literal('unsent'), count: z.int().positive() }),
   /** Pairing has replaced the account, so the node must be restarted. */

@@ -164,6 +164,9 @@ export const serveCommand = command({
       network: 'all',
       overrides,
       wishes: { generate: values['generate-passphrase'] },
+      patience: terminal.interactive
+        ? { onOverdue: (left) => terminal.say(`Still sending ${pluralize(left, 'message')}. Press Ctrl-C again to stop now.`) }
+        : undefined,
       async prepare(node, isPaired) {
         if (phraseFile !== undefined && !isPaired)
           await (await import('./serve-identity.ts')).requireIdentity(context, phraseFile, inProcessClient(node, undefined))
