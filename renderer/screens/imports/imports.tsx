@@ -1,5 +1,6 @@
 /** The import screen. */
 
+import { useState } from 'react'
 import { usePlaceText } from '../../app/language/place-text.ts'
 import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Deferred } from '../../components/deferred.tsx'
@@ -9,7 +10,8 @@ import { Page, PageHead } from '../../components/page.tsx'
 import PrivateQuestions from '../../components/projects/private-questions.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
-import { useImports } from '../../queries/library/imports.ts'
+import { type ImportRun, useImports } from '../../queries/library/imports.ts'
+import { LibraryOverview } from '../library/overview/lazy-overview.tsx'
 import { Sources } from '../library/sources.tsx'
 import { ProtectOffer } from '../welcome/protect.tsx'
 import { ActiveImports } from './active-imports.tsx'
@@ -38,6 +40,7 @@ export default function Imports() {
         <SampleOffer offer={runs?.length === 0} />
       </div>
       <ActiveImports />
+      {runs && <OverviewAfterImport runs={runs} />}
       {runs?.length === 1 && <ProtectOffer />}
       {!isTouch && <OneConversation />}
       <Deferred>
@@ -52,4 +55,11 @@ export default function Imports() {
       </Deferred>
     </Page>
   )
+}
+
+/** Shows the library's overview once one of the user's imports has finished while this screen was open. */
+function OverviewAfterImport({ runs }: { runs: readonly ImportRun[] }) {
+  const finished = runs.filter(({ state, watched }) => state === 'done' && !watched).map(({ id }) => id)
+  const [earlier] = useState(finished)
+  return finished.some((id) => !earlier.includes(id)) && <LibraryOverview />
 }
