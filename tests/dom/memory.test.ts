@@ -20,6 +20,20 @@ it('shows what Claude remembers and who can read it, and opens it after a questi
   await shows(/read your web chats\. On this computer: Notebook\./, item)
 })
 
+it('does not press Delete with the second click of a double click that closed the question', async () => {
+  const home = testFolder()
+  const node = forTest(await socialNode({ home }))
+  await node.call('imports.open', { paths: [writeClaudeExport(home)] })
+  await node.node.idle()
+  await openApp(node, '/memory')
+  await press('Open to assistants')
+  await press('Open to assistants', await screen.findByRole('alertdialog'))
+  const behind = await screen.findByRole('button', { name: 'Delete …' })
+  const isDelivered = behind.dispatchEvent(new window.MouseEvent('click', { bubbles: true, cancelable: true, detail: 2 }))
+  await done()
+  expect([isDelivered, screen.queryByRole('alertdialog')]).toEqual([false, null])
+})
+
 it('asks before it reads an agent’s files, and saves “About me” only within its budget', async () => {
   const home = testFolder()
   put(join(home, '.codex/AGENTS.md'), 'Be brief.')

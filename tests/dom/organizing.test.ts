@@ -30,6 +30,28 @@ it('tags a subject’s chats from the import’s report, until Undo', async () =
   expect(await count({ tag: ['running'] })).toBe(0)
 })
 
+it('shows the overview on the import screen once an import finishes there', async () => {
+  const node = forTest(await socialNode())
+  await openApp(node, '/import')
+  await shows('Try sample data')
+  await importChats(node, chatsOnSubjects)
+  await press(/^Marathon/)
+  await shows('10 results')
+})
+
+it('keeps the selection when a double click on Select all ends on another row', async () => {
+  const { node } = await library()
+  await openApp(node, '/search')
+  await fill(screen.findByRole('searchbox'), 'tenancy')
+  await press('Select')
+  await press('Select all')
+  await shows('10 selected')
+  const [row] = await screen.findAllByRole('checkbox')
+  row?.dispatchEvent(new window.MouseEvent('click', { bubbles: true, cancelable: true, detail: 2 }))
+  await press('Archive')
+  await shows('Archived 10 conversations.')
+})
+
 it('deletes the chats with one question', async () => {
   const { node, count } = await library()
   await openApp(node)
@@ -77,7 +99,7 @@ it('archives only a project’s chats after Select all on its page', async () =>
   await openApp(node, `/projects/${project}`)
   const page = await screen.findByRole('main')
   await press('Select', page)
-  await press('Select all')
+  await press('Select all', page)
   await shows('10 selected')
   await press('Archive')
   await shows('Archived 10 conversations.')

@@ -31,17 +31,6 @@ interface DeletionProps {
   readonly close: () => void
 }
 
-/** The dialog can close between the two clicks of a double click. The second would then open the row behind it. */
-function ignoreSecondClick(): void {
-  function swallow(event: MouseEvent): void {
-    if (event.detail < 2) return
-    event.preventDefault()
-    event.stopPropagation()
-  }
-  // The click that is being handled has passed this phase already.
-  window.addEventListener('click', swallow, { capture: true, once: true })
-}
-
 export default function DeletionDialog({ conversations, words, busy, error, confirm, close }: DeletionProps) {
   const text = useText()
   const intl = useIntl()
@@ -93,10 +82,7 @@ export default function DeletionDialog({ conversations, words, busy, error, conf
       action={text('library.delete.action')}
       danger
       busy={busy || removing.isPending || all.isFetching}
-      confirm={() => {
-        ignoreSecondClick()
-        void removing.run()
-      }}
+      confirm={() => void removing.run()}
       close={close}
     >
       {count === 1 && conversations[0]?.title !== undefined && (

@@ -2,6 +2,7 @@ import { DialogDescription } from '@ariakit/react'
 import type { ReactNode } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
+import { dropSecondClick } from '../second-click.ts'
 import css from './dialog.module.css'
 import { Modal } from './modal.tsx'
 
@@ -24,7 +25,7 @@ export default function ConfirmDialog(props: ConfirmProps) {
       <DialogDescription render={<div />} className={css.text}>
         {props.children}
       </DialogDescription>
-      <div className={css.actions}>
+      <div className={css.actions} onClickCapture={dropSecondClick}>
         <Button onClick={props.close}>{text('app.cancel')}</Button>
         <Button kind={props.danger ? 'danger' : 'primary'} disabled={props.busy} onClick={props.confirm}>
           {props.action}

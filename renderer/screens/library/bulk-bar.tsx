@@ -22,6 +22,7 @@ import { useToast } from '../../components/overlays/toasts.tsx'
 import { Progress } from '../../components/progress.tsx'
 import { type ProjectAction, ProjectDialog } from '../../components/projects/project-dialog.tsx'
 import { saveFile } from '../../components/save-file.ts'
+import { dropSecondClick } from '../../components/second-click.ts'
 import type { Part } from '../../components/social/parts/parts.ts'
 import { ShareSelection } from '../../components/social/parts/share-selection.tsx'
 import type { MessageId } from '../../messages/shape.ts'
@@ -142,10 +143,13 @@ export default function BulkBar({ selected, change, parts, all, startsWithAll, p
       : text('library.filter.chosen', { count })
   }
   const hasAll = count > 0 && selecting.answer?.items.length === count && isCurrent(counted)
-  // The second click of a double click would undo the first.
-  const toggleAll = ({ detail }: MouseEvent): unknown => detail < 2 && (hasAll || !all ? change([]) : selecting.run(all))
+  const toggleAll = (): unknown => (hasAll || !all ? change([]) : selecting.run(all))
+  // A press can move or close the bar. React also sends the clicks of the bar's dialogs here.
+  function pressed({ currentTarget, target }: MouseEvent): void {
+    if (currentTarget.contains(target as Node)) dropSecondClick()
+  }
   return (
-    <div className={css.bulk} data-wide={isWide || undefined}>
+    <div className={css.bulk} data-wide={isWide || undefined} onClickCapture={pressed}>
       <span role="status">{status()}</span>
       <Button kind="quiet" disabled={isBusy || (!all && count === 0)} onClick={toggleAll}>
         {text(hasAll || !all ? 'library.passages.none-selected' : 'library.bulk.all')}

@@ -12,6 +12,7 @@ import { countFilters, libraryDefaults } from '../../components/filters/filters.
 import { Radios } from '../../components/filters/radios.tsx'
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { ListHeading } from '../../components/row.tsx'
+import { dropSecondClick } from '../../components/second-click.ts'
 import { maxQueryLength, useWarmUpSearch } from '../../queries/library/search.ts'
 import { setPendingQuery } from '../search/pending-query.ts'
 import css from './library.module.css'
@@ -114,7 +115,7 @@ export function LibraryHead({ isPage, isSelecting, toggleSelecting, selectAll, f
       <FilterChips filters={filters} defaults={libraryDefaults} change={(next) => change({ filters: next })} />
       {!isSelecting && !!entries?.length && (words !== '' || countFilters(filters, libraryDefaults) > 0) && (
         <div>
-          <Button kind="quiet" onClick={selectAll}>
+          <Button kind="quiet" onClickCapture={dropSecondClick} onClick={selectAll}>
             <ListChecks size={16} aria-hidden />
             {text('library.bulk.all')}
           </Button>
