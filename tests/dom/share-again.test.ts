@@ -3,7 +3,8 @@ import { afterAll, expect, it } from 'vitest'
 import { textOf } from '../../node-core/contract/social/post.ts'
 import { type AppOptions, done, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
-import { socialNode } from '../kit/nodes/social-node.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf } from '../kit/social/feed.ts'
 import { linkHost } from '../kit/social/link-host.ts'
 import { importTurns } from '../kit/social/turns.ts'
 
@@ -110,4 +111,20 @@ it('offers the other post after an edit that hides a name and makes a link', asy
   await user.click(screen.getByRole('checkbox', { name: 'Anyone with the link' }))
   for (const name of [/^(Copy link|Save)$/, 'Done']) await press(name)
   expect(await screen.findByRole('button', { name: 'Edit: Team' })).toBeDefined()
+})
+
+it('takes a saved copy’s text off its open page when the original is revoked', async () => {
+  await using bo = await socialNode({ handle: 'bo' })
+  const policy = { circles: [await circleOf(bo, 'Choir', [ada])] }
+  const chat = await importTurns(bo, ['Should I leave my job?', 'Sleep on it first.'])
+  const { id } = await bo.call('shares.create', { items: [chat.id], policy })
+  await settled(bo, ada)
+  const copy = await ada.call('feed.save', { id })
+  const post = await ada.call('shares.create', { comment: 'Good advice', items: [copy.id], policy })
+  await openApp(ada, `/shares/${post.id}`)
+  const page = () => screen.getByRole('main').textContent
+  await expect.poll(page).toContain('Sleep on it first.')
+  await bo.call('shares.revoke', { share: id })
+  await expect.poll(page).not.toContain('Sleep on it first.')
+  expect(page()).toContain('Good advice')
 })
