@@ -71,6 +71,30 @@ it('shows and hands over a conversation without an emptied passage or a step tha
   await press(page, 'Done')
 })
 
+it('edits the right place in code with Windows line endings', async () => {
+  const session = claudeSession(join(machine.folder, 'windows'))
+  session.turn('Which script?', '```bat\r\necho one\r\necho two\r\n\r\necho three\r\n```')
+  await machine.done(['import', session.path])
+  await pushRoute(page, '/')
+  await page.locator('[data-conversation]', { hasText: 'Which script?' }).first().click()
+  await page.locator('[data-unit] code', { hasText: 'echo two' }).selectText()
+  await press(page.getByRole('toolbar', { name: 'Selected text' }), 'Edit')
+  const field = page.getByRole('textbox', { name: 'Your version' })
+  await field.getByText('echo two').click()
+  expect((await field.locator('.cm-line').nth(3).boundingBox())?.height).toBeGreaterThan(0)
+  await field.press('End')
+  await page.keyboard.type(' more')
+  await press(page, 'Save')
+  await field.waitFor({ state: 'detached' })
+  await page
+    .getByRole('button', { name: /^Continue/ })
+    .last()
+    .click()
+  const prompt = await page.getByRole('textbox', { name: 'What the assistant gets' }).inputValue()
+  expect(prompt).toContain('echo one\necho two more\n\necho three')
+  await press(page, 'Done')
+})
+
 it('deletes only the uploads that the user ticks', async () => {
   const { token } = await http.json('tokens.create', { name: 'Server', scopes: ['upload'] })
   for (const title of ['Mine', 'Planted', 'Also mine']) {

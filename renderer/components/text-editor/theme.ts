@@ -17,7 +17,8 @@ export const theme = EditorView.theme({
     overflowX: 'hidden',
   },
   '.cm-content': { padding: 'var(--space-2) 0', caretColor: 'var(--ink)' },
-  '.cm-line': { padding: '0 var(--space-3)' },
+  // A line that holds only a CR would have no height.
+  '.cm-line': { padding: '0 var(--space-3)', minBlockSize: '1lh' },
   '.cm-placeholder': { color: 'var(--ink-soft)' },
   '.cm-cursor': { borderInlineStartColor: 'var(--ink)', borderInlineStartWidth: '2px' },
   '&.cm-focused > .cm-scroller > .cm-selectionLayer .cm-selectionBackground, .cm-selectionBackground': {

@@ -1,6 +1,6 @@
 /** CodeMirror bound to Yjs text. Uses a shadow root because the CSP forbids style elements. */
 import { standardKeymap } from '@codemirror/commands'
-import { EditorState, type Extension, Prec, RangeSetBuilder } from '@codemirror/state'
+import { type ChangeSpec, EditorState, type Extension, Prec, RangeSetBuilder } from '@codemirror/state'
 import {
   Decoration,
   type DecorationSet,
@@ -61,6 +61,7 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
         directions,
         remoteCursors,
         limit,
+        carriageReturns,
         placeholder(label),
         EditorView.contentAttributes.of({
           'aria-label': label,
@@ -79,6 +80,21 @@ export function createTextView({ parent, text, undo, label, onSave, onCancel, on
 const limit: Extension = EditorState.changeFilter.of(
   (transaction) => transaction.annotation(ySyncAnnotation) !== undefined || transaction.newDoc.length <= maxTextLength,
 )
+
+/** CodeMirror counts CRLF as one character by default, but its positions must match those of the Yjs text. */
+const carriageReturns: Extension = [
+  EditorState.lineSeparator.of('\n'),
+  EditorView.clipboardInputFilter.of((text) => text.replace(/\r\n?/g, '\n')),
+  // An edit at the end of a line would leave its CR in the middle of the text.
+  EditorState.transactionFilter.of((transaction) => {
+    if (transaction.annotation(ySyncAnnotation) !== undefined) return transaction
+    const changes: ChangeSpec[] = []
+    transaction.changes.iterChangedRanges((_from, _to, at) => {
+      if (at > 0 && transaction.newDoc.sliceString(at - 1, at) === '\r') changes.push({ from: at - 1, to: at })
+    })
+    return changes.length > 0 ? [transaction, { changes, sequential: true }] : transaction
+  }),
+]
 
 /** Sets text direction per line. */
 const line = Decoration.line({ attributes: { dir: 'auto' } })
