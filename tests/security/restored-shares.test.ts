@@ -41,6 +41,17 @@ describe('a public post from the backup', () => {
     expect(await problems(ada)).toBe(0)
   })
 
+  it('tells a visitor on a web page to try again later', async () => {
+    await using ada = await socialNode({ handle: 'ada' })
+    const old = await publish(ada, 'Old')
+    await using backup = await backUp(ada)
+    await restore(ada, backup)
+    for (const path of ['acu', '@ada']) {
+      const answer = await fetch(`${ada.url}/${path}/${old}`, { headers: { accept: 'text/html' } })
+      expect([answer.status, await answer.text()]).toEqual([503, expect.stringContaining('<p>Try again later.</p>')])
+    }
+  })
+
   it('stays with its readers, and reaches a new follower only once it is confirmed', async () => {
     await using ada = await socialNode({ handle: 'ada' })
     await using bo = await socialNode({ handle: 'bo' })

@@ -147,8 +147,10 @@ export const noticePage = (head: Head, body: Markup): string =>
     markup`<div class="v-page"><main class="v-notice"><a class="v-brand" href="/public">VIVIM</a>${body}</main></div>`.text,
   )
 
-export function missingPage(origin: string): string {
+export function missingPage(
+  origin: string,
+  description = 'The link may be wrong, or the post may have expired or been removed.',
+): string {
   const title = 'This page isn’t available'
-  const description = 'The link may be wrong, or the post may have expired or been removed.'
   return noticePage({ title, description, url: origin, type: 'website' }, markup`<h1>${title}</h1><p>${description}</p>`)
 }

@@ -7,7 +7,7 @@ import type { Readers } from '../readers.ts'
 import { actorUrl, objectUrl } from '../urls.ts'
 import { ACTIVITY_JSON, type Document } from '../vocabulary.ts'
 import { authorAt, authorOf, type Entry, nodeTimeline, ownerOfPost, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
-import { missing } from './pages.ts'
+import { missing, withWaitingPage } from './pages.ts'
 import { cacheable, json, lifetime, type RenderCache, redirect } from './responses.ts'
 import { type Endpoint, type Site, type SiteResponse, wantsHtml } from './routes.ts'
 
@@ -144,14 +144,14 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache, readers
       const origin = (): string => new URL(view.actor).origin
       return json(withContext(await authorizationDocument({ ...deps, origin }, account, validId(params.id), params['*'] ?? '')))
     },
-    async unit({ params, headers }) {
+    unit: withWaitingPage(deps, async ({ params, headers }) => {
       const id = validId(params.id)
       const account = await ownerOfPost(deps, id)
       if (!account) return missing(deps)
       // Link-preview crawlers accept any type, and need the page.
       if (!headers.accept?.includes('json')) return redirect(`${(await authorOf(deps, { did: account })).view.url}/${id}`)
       return redirect(objectUrl(actorUrl(deps.origin(), account), 'posts', id))
-    },
+    }),
     nodeOutbox: async ({ headers }) => (wantsHtml(headers) ? redirect('/public') : timeline('/outbox')),
     inbox,
     async feed(request) {

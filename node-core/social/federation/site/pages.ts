@@ -10,7 +10,7 @@ import { missingPage, pagePolicy, postPage, profilePage, timelinePage } from '..
 import { objectUrl } from '../urls.ts'
 import { authorOf, nodeTimeline, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
 import { cacheable, HTML, lifetime, mediaHeaders, publicHeaders, type RenderCache, redirect } from './responses.ts'
-import type { Endpoint, Site, SiteRequest, SiteResponse } from './routes.ts'
+import { type Endpoint, type Site, type SiteRequest, type SiteResponse, wantsHtml } from './routes.ts'
 import { avatarOf, cardsOf, NO_THREAD, postFile, profileData, threadOf, wholePostView } from './views.ts'
 
 type Names = 'profilePage' | 'postPage' | 'timelinePage' | 'atom' | 'avatar' | 'file'
@@ -22,6 +22,15 @@ export const missing = (deps: BridgeDeps): SiteResponse => ({
   headers: { 'content-type': HTML, 'content-security-policy': pagePolicy },
   body: missingPage(deps.origin()),
 })
+
+/** Gives a browser a page instead of the JSON error while a post waits for its author's confirmation. */
+export const withWaitingPage =
+  (deps: BridgeDeps, endpoint: Endpoint): Endpoint =>
+  (request) =>
+    endpoint(request).catch((error: unknown) => {
+      if (!isVivimError(error, 'unavailable') || !wantsHtml(request.headers)) throw error
+      return { ...missing(deps), status: 503, body: missingPage(deps.origin(), 'Try again later.') }
+    })
 
 const media = (type: string, version: string, seconds: number, open: () => AsyncIterable<Uint8Array>): SiteResponse => ({
   headers: mediaHeaders(type, version, seconds),
@@ -38,7 +47,10 @@ export function pageEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site,
   const page =
     (endpoint: Endpoint): Endpoint =>
     (request) =>
-      endpoint(request).catch((error: unknown) => {
+      withWaitingPage(
+        deps,
+        endpoint,
+      )(request).catch((error: unknown) => {
         if (isVivimError(error, 'not-found')) return missing(deps)
         throw error
       })
