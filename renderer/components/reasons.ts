@@ -12,6 +12,7 @@ export const reasons: Readonly<Record<string, MessageId>> = {
   'The path is not a folder.': 'reason.no-folder',
   'The folder cannot be read.': 'reason.no-folder',
   'The backup folder is not there, or cannot be read.': 'reason.no-folder',
+  'There is no backup in that folder.': 'reason.no-backup',
   'path: backups inside the data directory would be lost with it.': 'reason.data-folder',
   'path: must not overlap the node’s data directory.': 'reason.data-folder',
   'This person does not accept calls or files from you.': 'reason.no-calls',

@@ -12,6 +12,9 @@ export type RestoreState =
   | { is: 'restoring'; done: number; total: number }
   | { is: 'restarting' }
 
+/** Marks the form's address once the restore is done. */
+export const RESTORED_QUERY = '?done'
+
 /** Restores an account from a browser, and then loads the app again in that account. Unmounting cancels the restore. */
 export function useRestore(): { state: RestoreState; start(request: RestoreRequest): Promise<void>; cancel(): void } {
   const { listen, call } = useClient()
@@ -30,6 +33,8 @@ export function useRestore(): { state: RestoreState; start(request: RestoreReque
         setState(event === 'done' ? { is: 'restarting' } : { is: 'restoring', ...data })
         if (event !== 'done') continue
         prefer({ welcomed: true })
+        // The restart ends this session, so a reload meanwhile must find the new sign-in link in the address.
+        history.replaceState(history.state, '', data.link.replace('/#', `/restore${RESTORED_QUERY}#`))
         // This continues after unmounting, because the restart ends this session.
         await awaitRestart(call, data.did, data.previousInstance)
         return location.replace(data.link.replace('/#', '/restore/finish#'))

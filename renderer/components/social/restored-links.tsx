@@ -5,6 +5,7 @@ import { needsConfirmation, restoredLinks } from '../../../node-core/contract/ap
 import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
+import { useProfile } from '../../queries/social.ts'
 import { ActionButton } from '../forms/action-button.tsx'
 import { PageSection } from '../parts.tsx'
 import { revokeShares, useOpenLinksWarning } from './revoking.ts'
@@ -26,18 +27,14 @@ export function RestoredLinks() {
             action={(call) => revokeShares(call, [id])}
             confirm={warnOfLinks}
           />
-          <Link href={`/shares/${id}`}>
+          <Link href={`/shares/${id}`} className={css.rest}>
             <bdi>{shownTitle(title ?? '') || text('social.post')}</bdi>
           </Link>
         </div>
       ))}
       {!!data.replies && <p>{text('restore.links.replies', { count: data.replies })}</p>}
       {!!data.messages && <p>{text('restore.links.messages', { count: data.messages })}</p>}
-      {data.profile && (
-        <p>
-          <Link href="/profile">{text('restore.links.profile')}</Link>
-        </p>
-      )}
+      {data.profile && <HeldProfile />}
       <div>
         <ActionButton
           kind="primary"
@@ -46,5 +43,21 @@ export function RestoredLinks() {
         />
       </div>
     </PageSection>
+  )
+}
+
+/** Quotes the name and bio, because the profile's own page shows only the handle until the confirmation. */
+function HeldProfile() {
+  const text = useText()
+  const profile = useProfile().data?.profile
+  return (
+    <div>
+      <Link href="/profile">{text('restore.links.profile')}</Link>
+      <p className={css.soft}>
+        <bdi>{profile?.name}</bdi>
+        {profile?.name && profile.bio && ' · '}
+        <bdi>{profile?.bio}</bdi>
+      </p>
+    </div>
   )
 }

@@ -1,4 +1,5 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
+import { Link } from 'wouter'
 import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { restoredLinks } from '../../../node-core/contract/api/social/restored-links.ts'
@@ -29,6 +30,12 @@ function useDelivery({ id, delivery, updated }: Share): Share['delivery'] {
   }
 }
 
+/** The share's entry among those that wait for the confirmation after a restore. */
+function useRestoreHold(share: Share) {
+  const restored = useRead(restoredLinks['shares.restored-links'], {}, { enabled: useCapability('admin') }).data
+  return restored?.items.find(({ id }) => id === share.id)
+}
+
 /** A share's delivery state. Queued is not delivered. */
 export function useShareState(share: Share): readonly [words: string, icon: LucideIcon] {
   const { state, policy, reachable, linkLostAt } = share
@@ -37,8 +44,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
   const computer = useAwaitedComputer(delivery?.state === 'waiting')
   const isOwnLink = state === 'active' && policy.link && share.hostedLink?.state !== 'live'
-  const restored = useRead(restoredLinks['shares.restored-links'], {}, { enabled: useCapability('admin') }).data
-  const held = restored?.items.find(({ id }) => id === share.id)
+  const held = useRestoreHold(share)
   if (share.hostedLink?.state !== 'live' && share.hostedLink?.deletingFrom.length) return [text('links.revoking'), CircleAlert]
   if (share.waitsFor) return [text(`places.state.withheld.${share.waitsFor}`), CircleAlert]
   if (held && (!held.link || held.public)) return [text('restore.links.state'), CircleAlert]
@@ -109,6 +115,7 @@ export function Recipients({ share }: { share: Share }) {
   const { state, notTold, created, updated } = share
   const delivery = useDelivery(share)
   const text = useText()
+  const held = useRestoreHold(share)
   if (notTold) return <RecipientsNotTold {...notTold} />
   if (state !== 'active' || !delivery) return null
   const { outstanding, received, total } = delivery
@@ -136,6 +143,8 @@ export function Recipients({ share }: { share: Share }) {
       {outstanding.length > 0 &&
         (outcome ? (
           <p className={css.soft}>{text(`places.state.${outcome}.text`)}</p>
+        ) : held ? (
+          <Link href="/shares">{text('restore.links')}</Link>
         ) : share.awaitsMembers ? (
           <p className={css.soft}>{text('places.state.members.text')}</p>
         ) : isSentToPhones(delivery) ? (

@@ -1,8 +1,11 @@
+import { useState } from 'react'
+import { Redirect } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { useRole } from '../../queries/hosting.ts'
+import { RESTORED_QUERY } from '../../queries/restore.ts'
 import { useHosting } from '../gate/use-hosting.ts'
 import { RestoreForm } from '../locked/restore-form.tsx'
 import { CliStep } from '../welcome/cli-step.tsx'
@@ -12,6 +15,8 @@ import { RestoreInBrowser } from './in-browser.tsx'
 export default function Restore() {
   const text = useText()
   const host = useHost()
+  const [isRestored] = useState(() => location.search === RESTORED_QUERY)
+  if (isRestored) return <Redirect to="/restore/finish" replace />
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
       <PageHead title={text('restore.title')} lead={text('restore.lead')} />
