@@ -17,12 +17,15 @@ const askEveryWorker: readonly Listed[] = [
   ['app/cluster/cluster.ts', 'SELECT staged FROM import'],
   // For an activity at the shared inbox, which a cluster does not advertise.
   ['base/records/records.ts', "SELECT account FROM projection WHERE name = 'records'"],
+  // After a restore, while the nodes are stopped.
+  ['app/cluster/restored.ts', 'max(milliseconds)'],
+  ['app/cluster/restored.ts', 'DELETE FROM'],
+  ['social/reconcile/tables.ts', ' restored'],
 ]
 const neverRunOnCitus: readonly Listed[] = [
   ['log/chunk-place.ts', 'INSERT INTO chunk (id,'],
   ['network/delivery/outbound/due.ts', 'FROM delivery_queue WHERE due IS NOT NULL'],
   ['network/delivery/outbound/status.ts', 'min(due) AS next'],
-  ['social/reconcile/tables.ts', ' restored'],
   ['app/restore/restore.ts', 'DELETE FROM'],
   ['app/restore/restore-server.ts', 'UPDATE restored'],
   ['app/restore/roll-back.ts', 'DELETE FROM'],

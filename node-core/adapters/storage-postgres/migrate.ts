@@ -61,6 +61,8 @@ export async function storedVersion(reader: Reader): Promise<number> {
 export const hasRunningProcess = async (reader: Reader): Promise<boolean> =>
   (await reader.get('SELECT 1 FROM cluster_process WHERE expires > clock_timestamp()')) !== undefined
 
+const dropFences = 'DROP FUNCTION IF EXISTS fence, fence_worker, fence_account CASCADE'
+
 /** Runs all pending migrations in `tx`, and then `fill`, which may write to any account. Errors: `store-too-new`, `store-locked`. */
 export async function migrate(
   tx: PostgresTransaction,
@@ -86,7 +88,7 @@ export async function migrate(
   if (await hasRunningProcess(tx))
     throw new VivimError('store-locked', 'This release changes the database. Stop the other nodes first.')
   // Migrations write to every account, so the fences are dropped and created again.
-  await tx.script('DROP FUNCTION IF EXISTS fence, fence_worker, fence_account CASCADE')
+  await tx.script(dropFences)
   const { extras = '', coordinatorTables = [] } = options
   for (const migration of migrations.filter(({ version }) => version > present)) {
     if ('run' in migration) await migration.run(tx)
@@ -104,6 +106,25 @@ export async function migrate(
   if (distributed) for (const table of coordinatorTables) await tx.script(commitAtomically(table))
   await tx.run('UPDATE schema_version SET version = ?', [newest])
 }
+
+/** Migrates a stopped cluster, and runs `work`, which may write to any account. Errors: `bad-request`, and those of `migrate`. */
+export const changeStoppedCluster = <T>(
+  url: string,
+  migrations: readonly Migration[],
+  options: SchemaOptions,
+  work: (tx: PostgresTransaction) => Promise<T>,
+): Promise<T> =>
+  withSchemaLock(url, async (tx) => {
+    if ((await storedVersion(tx)) === 0) throw new VivimError('bad-request', 'The database holds no cluster.')
+    await tx.script('LOCK TABLE cluster_process')
+    if (await hasRunningProcess(tx))
+      throw new VivimError('bad-request', 'Stop every node first. One that was killed counts until its lease has expired.')
+    await migrate(tx, migrations, options)
+    await tx.script(dropFences)
+    const result = await work(tx)
+    await createFences(tx, await hasTable(tx, 'account_fence'))
+    return result
+  })
 
 async function createFences(tx: PostgresTransaction, distributed: boolean): Promise<void> {
   const names = async (sql: string): Promise<string[]> => (await tx.all<{ name: string }>(sql)).map(({ name }) => name)

@@ -39,6 +39,7 @@ import { moveDatabaseCommand } from './server/move-database.ts'
 import { peersCommand } from './server/peers.ts'
 import { relaySetupCommand } from './server/relay-setup.ts'
 import { restoreCommand } from './server/restore.ts'
+import { restoredClusterCommand } from './server/restored-cluster.ts'
 import { selfTestCommand } from './server/self-test.ts'
 import { serveCommand } from './server/serve.ts'
 import { backgroundCommands } from './server/start.ts'
@@ -130,6 +131,7 @@ export const topics: readonly Topic[] = [
       ...domainCommands,
       ...hostingCommands,
       moveDatabaseCommand,
+      restoredClusterCommand,
       ...tlsCommands,
       ...configCommands,
     ],
