@@ -120,3 +120,10 @@ it('opens the outcome from the top of a conversation', async () => {
   const pane = await screen.findByRole('complementary', { name: '2 replies' })
   expect(within(pane).getAllByRole('article')[0].textContent).toContain('April it is')
 })
+
+it('says that deleting the pinned reply ends the outcome', async () => {
+  const { id } = await pinned('Sunday')
+  await openApp(bo, `/post/${id}`)
+  await press('Delete')
+  await shows(/the post loses its outcome/)
+})

@@ -65,6 +65,7 @@ it('undoes the uploads of a revoked token', async () => {
   await server.send('Leeks in April')
   await node.call('tokens.revoke', { token: server.id })
   await openApp(node, page)
+  await shows('Its token is revoked, expired or on another computer.')
   await press('Undo all')
   await user.click(within(await screen.findByRole('alertdialog')).getByRole('button', { name: 'Undo all' }))
   await done()

@@ -174,7 +174,7 @@ it('restores the feed’s scroll position when the user goes back from a post, e
   await card.getByText('Number 3.').click()
   await cy.page.getByRole('textbox', { name: 'Your reply' }).waitFor()
   await cy.call('shares.revoke', { share: ids[3] ?? '' })
-  await cy.page.getByText('Its author revoked it').waitFor()
+  await cy.page.getByText('This post is not available').waitFor()
   await cy.go('Back')
   // The next post takes the place of the revoked one.
   const next = cy.page.getByRole('article').filter({ hasText: 'Number 2.' })

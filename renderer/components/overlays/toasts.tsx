@@ -63,7 +63,8 @@ export function ToastItem({ toast: { words, link, action, isBrief, isError }, cl
     <div
       className={css.toast}
       data-error={isError}
-      onPointerEnter={() => setHeld(true)}
+      // A toast can appear under a resting pointer, which must not keep it there.
+      onPointerMove={() => setHeld(true)}
       onPointerLeave={() => setHeld(false)}
       onFocus={() => setHeld(true)}
       onBlur={() => setHeld(false)}

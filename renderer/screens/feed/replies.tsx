@@ -210,7 +210,7 @@ function ReplyCard({
               kind="quiet"
               className={css.minor}
               label={text('social.delete')}
-              warning={text('social.final')}
+              warning={text(outcome ? 'social.final.outcome' : 'social.final')}
               action={(call) => call(feed['feed.delete-reply'], { id })}
             />
           )}

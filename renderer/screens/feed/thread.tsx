@@ -66,10 +66,11 @@ export default function ThreadScreen({ id }: { id: string }) {
 /** The author of a recent post is led to its share, which has its state and its guests' replies. */
 function GonePost({ id }: { id: string }) {
   const text = useText()
-  const share = useRead(shares['shares.list'], {}).data?.items.find((one) => one.id === id)
+  const { data, isLoading } = useRead(shares['shares.list'], {})
+  const share = data?.items.find((one) => one.id === id)
   return (
     <Empty title={text('places.post.gone')} actions={share && <Link href={`/shares/${id}`}>{text('social.manage')}</Link>}>
-      {text(share ? `social.state.${share.state}` : 'places.error.post.not-found')}
+      {!isLoading && text(share ? `social.state.${share.state}` : 'places.error.post.not-found')}
     </Empty>
   )
 }

@@ -62,7 +62,7 @@ export function TokensSection() {
 }
 
 export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRevoke?: boolean }) {
-  const { id, name, scopes, reads, tags, projects, circles, expires, lastUsed, connector, unknownTags } = token
+  const { id, name, scopes, reads, tags, projects, circles, created, expires, lastUsed, connector, unknownTags } = token
   const text = useText()
   const intl = useIntl()
   const [asking, setAsking] = useState(false)
@@ -91,6 +91,9 @@ export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRe
           </>
         )}
         {expires !== null && ` · ${text('tokens.until', { day: intl.formatDate(expires, { dateStyle: 'medium' }) })}`}
+      </EntryFact>
+      <EntryFact>
+        {text('tokens.created', { day: intl.formatDate(created, { dateStyle: 'medium', timeStyle: 'short' }) })}
       </EntryFact>
       {connector?.device && <EntryFact>{text('connect.device')}</EntryFact>}
       {asking && (

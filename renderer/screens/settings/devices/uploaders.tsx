@@ -18,7 +18,7 @@ export function Uploaders({ tokens }: { tokens: readonly ApiToken[] }) {
   const text = useText()
   const { data, error } = useRead(uploads['uploads.list'], {})
   if (!data) return <ErrorNotice error={error} />
-  const isActive = ({ id }: Uploader): boolean => tokens.some((token) => token.id === id)
+  const isActive = ({ id }: Pick<Uploader, 'id'>): boolean => tokens.some((token) => token.id === id)
   const unused = tokens.filter(({ id, scopes }) => scopes.includes('upload') && !data.items.some((one) => one.id === id))
   const items = [
     ...data.items.filter((one) => one.conversations > 0 || isActive(one)),
@@ -30,7 +30,7 @@ export function Uploaders({ tokens }: { tokens: readonly ApiToken[] }) {
       <HelpText>{text('tokens.uploads.text')}</HelpText>
       <Entries>
         {items.map((uploader) => (
-          <UploaderEntry key={uploader.id} {...uploader} />
+          <UploaderEntry key={uploader.id} {...uploader} isActive={isActive(uploader)} />
         ))}
       </Entries>
     </PageSection>
@@ -43,7 +43,8 @@ function UploaderEntry({
   import: run,
   conversations,
   assistants,
-}: Omit<Uploader, 'import'> & Partial<Pick<Uploader, 'import'>>) {
+  isActive,
+}: Omit<Uploader, 'import'> & Partial<Pick<Uploader, 'import'>> & { isActive: boolean }) {
   const text = useText()
   const [isReviewing, setReviewing] = useState(false)
   const count = text('tokens.uploads.count', { count: conversations })
@@ -72,6 +73,7 @@ function UploaderEntry({
           count
         )}
       </EntryFact>
+      {!isActive && <EntryFact>{text('tokens.uploads.ended')}</EntryFact>}
       <Switch
         label={text('tokens.uploads.allow')}
         checked={assistants}
