@@ -140,6 +140,14 @@ describe('the overview', () => {
     expect(items.map(({ q }) => q).sort()).toEqual(['in:title sourdough', 'in:title telescope', 'in:title tenancy'])
   })
 
+  it('makes no subject of one chat and its branches', async () => {
+    const prompt = 'Why does my kettle leak? The kettle is new, the kettle is steel, and the kettle whistles.'
+    const branches = Array.from({ length: 12 }, (_, n) => chat(`${'Branch · '.repeat(n)}Kettle`, prompt))
+    const { call } = await libraryOf([...chatsOnSubjects, ...branches])
+    const { items } = await call('library.subjects', { wait: true })
+    expect(items.map(({ name }) => name).sort()).toEqual(['Marathon', 'Sourdough', 'Telescope', 'Tenancy'])
+  })
+
   it('shows no word of deleted chats, even before the subjects are found again', async () => {
     const { node, call } = await libraryOf(chatsOnSubjects)
     await call('library.subjects', { wait: true })

@@ -56,10 +56,11 @@ const topics = {
   telescope: 'eyepiece mirror planets tripod nebula aperture',
 }
 
-/** Ten chats on each of four subjects, which all say “day” and “chat”. */
+/** Ten different chats on each of four subjects, which all say “day” and “chat”. */
 export const chatsOnSubjects: Chat[] = Object.entries(topics).flatMap(([topic, words]) =>
   Array.from({ length: 10 }, (_, n) => {
     const some = words.split(' ').toSpliced(n % 6, 1)
+    if (n >= 6) some.reverse()
     return chat(`${topic} ${n}`, `A chat about my day: ${`the ${topic}, `.repeat(4)}and its ${some.join(', ')}.`)
   }),
 )

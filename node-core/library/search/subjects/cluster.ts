@@ -3,6 +3,7 @@
  * Groups conversations by the words of their titles. Their texts decide which of those words name a subject, and which belong
  * together. A word anywhere in the text would find too much, because a long conversation mentions many things. Pure.
  */
+import { countsOf, createLikeness } from './likeness.ts'
 
 export interface Sample {
   title: readonly string[]
@@ -19,7 +20,6 @@ export interface Cluster {
   clarity: number
 }
 
-const STEMS_KEPT = 100
 /** A text dwells on a word if it has the word this often. */
 const DWELLING = 4
 const MIN_DWELLING = 0.6
@@ -31,6 +31,12 @@ const SERIES = { titles: 10, cohesion: 0.04, partOfUses: 0.4 }
 const MIN_COHESION = { each: 0.03, together: 0.15 }
 /** The least mean cosine with a cluster that a further word's conversations need. One conversation may fit by chance. */
 const MIN_FIT = { several: 0.16, one: 0.2 }
+/** See `distanceOf`. The seed's is a mean. Unrelated conversations that share “step” or “daily” are farther apart. */
+const MAX_DISTANCE = { seed: 0.25, added: 0.05 }
+/** A seed must be among this many of its cluster's heaviest stems, unless it names a series. Otherwise the name would mislead. */
+const NAMING_STEMS = 40
+/** A seed's distance is measured on this many of its conversations. */
+const MEASURED = 20
 const PART_FITTING = 0.75
 export const MIN_MEMBERS = 4
 const MAX_STEMS = 16
@@ -43,53 +49,17 @@ interface TitleWord {
   members: number[]
   cohesion: number
 }
-type Vector = Map<string, number>
 
-const addTo = (vector: Vector, stem: string, weight: number): unknown => vector.set(stem, (vector.get(stem) ?? 0) + weight)
 const meanOf = (some: readonly number[], value: (at: number) => number): number =>
   some.reduce((sum, at) => sum + value(at), 0) / some.length
 
-function countsOf(stems: Iterable<string>): Vector {
-  const counts: Vector = new Map()
-  for (const stem of stems) addTo(counts, stem, 1)
-  return counts
-}
-
-/** The vector has length 1. */
-function vectorOf(counts: Vector, rarity: (stem: string) => number): Vector {
-  const weights = Array.from(counts, ([stem, count]) => [stem, Math.sqrt(count) * rarity(stem)] as const)
-  const kept = weights.sort((a, b) => b[1] - a[1]).filter(([, weight], at) => at < STEMS_KEPT && weight > 0)
-  const length = Math.hypot(...kept.map(([, weight]) => weight))
-  return new Map(kept.map(([stem, weight]) => [stem, weight / length]))
-}
-
 /** A conversation can be in several clusters. */
 export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
-  const counts = samples.map(({ text }) => countsOf(text))
-  const uses = countsOf(counts.flatMap((one) => [...one.keys()]))
-  const rarity = (stem: string): number => Math.log(samples.length / (uses.get(stem) ?? 1))
-  // A stem that only one conversation has cannot make two alike.
-  const vectors = counts.map((one) => vectorOf(one, (stem) => (uses.get(stem)! > 1 ? rarity(stem) : 0)))
-  const postings = Map.groupBy(
-    vectors.flatMap((vector, at) => Array.from(vector, ([stem, weight]) => ({ stem, weight, at }))),
-    ({ stem }) => stem,
-  )
+  const { counts, uses, rarity, sumOf, cosinesWith, cohesionOf, distanceOf } = createLikeness(samples.map(({ text }) => text))
   const titled = new Map<string, number[]>()
   for (const [at, { title }] of samples.entries())
     for (const stem of new Set(title)) titled.set(stem, (titled.get(stem) ?? []).concat(at))
 
-  function sumOf(members: Iterable<number>): Vector {
-    const sum: Vector = new Map()
-    for (const at of members) for (const [stem, weight] of vectors[at]!) addTo(sum, stem, weight)
-    return sum
-  }
-  /** The mean cosine between two of the conversations, apart from the stem that they share anyway. */
-  function cohesionOf(members: readonly number[], shared?: string): number {
-    let pairs = 0
-    for (const [stem, total] of sumOf(members)) if (stem !== shared) pairs += total * total
-    for (const at of members) for (const [stem, weight] of vectors[at]!) if (stem !== shared) pairs -= weight * weight
-    return pairs / Math.max(1, members.length * (members.length - 1))
-  }
   function namesSubject({ stem, members, cohesion }: TitleWord): boolean {
     const dwelling = meanOf(members, (at) => Math.min(1, (counts[at]!.get(stem) ?? 0) / DWELLING))
     if (dwelling >= MIN_DWELLING && dwelling * rarity(stem) >= MIN_TELLING) return true
@@ -100,20 +70,24 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
   )
   const taken = new Set<number>()
 
-  /** Adds the words whose conversations resemble the seed's, those with the most conversations first. */
+  /** Adds the words that the cluster's texts use and whose conversations resemble the seed's, those with the most first. */
   function grow(seed: TitleWord): Pick<Cluster, 'stems' | 'members'> {
     const [stems, members] = [[seed.stem], new Set(seed.members)]
+    const distances = new Map<number, number>()
+    function isNear(at: number): boolean {
+      if (!distances.has(at)) distances.set(at, distanceOf(at, seed.members))
+      return distances.get(at)! <= MAX_DISTANCE.added
+    }
     while (stems.length < MAX_STEMS) {
       // The seed counts twice, so that the cluster does not drift away from it.
       const sum = sumOf([...members, ...seed.members])
-      const length = Math.hypot(...sum.values())
-      const cosines = new Float64Array(samples.length)
-      for (const [stem, total] of sum) for (const { at, weight } of postings.get(stem)!) cosines[at]! += (weight * total) / length
+      const cosines = cosinesWith(sum)
       const [best] = words
+        .filter(({ stem }) => sum.has(stem))
         .flatMap(({ stem, members: all }) => {
           const added = all.filter((at) => !members.has(at))
           const least = added.length > 1 ? MIN_FIT.several : MIN_FIT.one
-          const fits = added.filter((at) => cosines[at]! >= least)
+          const fits = added.filter((at) => cosines[at]! >= least && isNear(at))
           const isNew = added.some((at) => !taken.has(at))
           return isNew && fits.length >= PART_FITTING * added.length
             ? { stem, added, gain: fits.reduce((all, at) => all + cosines[at]!, 0) }
@@ -140,18 +114,31 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
     ].slice(0, 2)
   }
 
-  const scoreOf = ({ members, cohesion }: TitleWord): number => members.length * Math.sqrt(cohesion)
-  const seeds = words.filter(
-    ({ members, cohesion }) =>
-      members.length > 1 && cohesion >= Math.max(MIN_COHESION.each, MIN_COHESION.together / members.length),
-  )
-  for (const seed of seeds.sort((a, b) => scoreOf(b) - scoreOf(a))) {
+  function isNamedBy(seed: TitleWord, members: Set<number>): boolean {
+    const sum = sumOf(members)
+    const heavier = [...sum.values()].filter((weight) => weight > (sum.get(seed.stem) ?? 0))
+    return seed.members.length >= SERIES.titles || (sum.has(seed.stem) && heavier.length < NAMING_STEMS)
+  }
+
+  const seeds = words
+    .filter(
+      ({ members, cohesion }) =>
+        members.length > 1 && cohesion >= Math.max(MIN_COHESION.each, MIN_COHESION.together / members.length),
+    )
+    .flatMap((word) => {
+      const { stem, members, cohesion } = word
+      const sample = members.filter((_, at) => (at * MEASURED) % members.length < MEASURED)
+      const confidence = 1 - meanOf(sample, (at) => distanceOf(at, members, stem)) / MAX_DISTANCE.seed
+      return confidence > 0 ? { ...word, confidence, score: members.length * Math.sqrt(cohesion * confidence) } : []
+    })
+  for (const seed of seeds.sort((a, b) => b.score - a.score)) {
     if (seed.members.filter((at) => taken.has(at)).length >= seed.members.length / 2) continue
     const cluster = grow(seed)
-    if (cluster.members.difference(taken).size < MIN_MEMBERS) continue
-    for (const at of cluster.members) taken.add(at)
+    const { members } = cluster
+    if (members.difference(taken).size < MIN_MEMBERS || !isNamedBy(seed, members)) continue
+    for (const at of members) taken.add(at)
     const names = namesOf(cluster, seed.members)
-    const named = new Set(names.flatMap((stem) => titled.get(stem)!)).intersection(cluster.members)
-    yield { ...cluster, names, clarity: Math.sqrt(named.size * cluster.members.size) * cohesionOf([...cluster.members]) }
+    const named = new Set(names.flatMap((stem) => titled.get(stem)!)).intersection(members)
+    yield { ...cluster, names, clarity: Math.sqrt(named.size * members.size * cohesionOf([...members]) * seed.confidence) }
   }
 }

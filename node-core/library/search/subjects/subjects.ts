@@ -22,6 +22,8 @@ const MIN_PRECISION = 0.6
 /** The start of a conversation says what it is about. */
 const READ = { messages: 6, characters: 2000 }
 const CONVERSATIONS_PER_STEP = 20
+/** ChatGPT puts “Branch · ” before the title of a chat that continues another, in the user's language. */
+const branchPrefix = /^(?:\S+ · )+/
 
 function nameOf(stems: readonly string[], { spelling }: Vocabulary): string {
   const name = stems.map(spelling).join(', ')
@@ -34,11 +36,11 @@ const searched = (word: string): string => (/\p{Lo}/u.test(word) ? `"${word}"` :
 export function createFindSubjects(deps: Pick<FindDeps, 'indexOf' | 'texts'>): FindSubjects {
   const select = createSelect(deps)
 
-  async function read(account: number, ids: number[], { stemsIn }: Vocabulary, signal: AbortSignal): Promise<Sample[]> {
+  async function read(account: number, ids: number[], { stemsIn }: Vocabulary, signal: AbortSignal) {
     const wanted = new Set(ids)
     const all = await deps.indexOf(account).documentsOf((id) => wanted.has(id))
     const byConversation = Map.groupBy(all, ({ conversation }) => conversation)
-    const samples: Sample[] = []
+    const samples: (Sample & { id: number })[] = []
     for (const id of ids) {
       if (samples.length % CONVERSATIONS_PER_STEP === 0) await setImmediate(undefined, { signal })
       const hits = byConversation.get(id)?.filter(({ role }) => talk.has(role)) ?? []
@@ -47,7 +49,8 @@ export function createFindSubjects(deps: Pick<FindDeps, 'indexOf' | 'texts'>): F
       )
       const documents = await deps.texts.documents(account, [...title, ...messages.slice(0, READ.messages)])
       samples.push({
-        title: stemsIn(documents.find(Boolean)?.conversation?.title ?? ''),
+        id,
+        title: stemsIn(documents.find(Boolean)?.conversation?.title?.replace(branchPrefix, '') ?? ''),
         text: documents.slice(title.length).flatMap((one) => stemsIn(one?.text.slice(0, READ.characters) ?? '')),
       })
     }
@@ -58,23 +61,27 @@ export function createFindSubjects(deps: Pick<FindDeps, 'indexOf' | 'texts'>): F
     const language = languageOf({ required: [], excluded: [] }, await deps.indexOf(account).language())
     const vocabulary = await createVocabulary(language)
     const wordOf = (stem: string): string => searched(vocabulary.spelling(stem))
-    const positions = new Map(ids.map((id, at) => [id, at]))
+    const all = await read(account, ids, vocabulary, signal)
+    // Copies and branches of one chat are alike whatever their titles say, so they share one sample.
+    const copies = [...Map.groupBy(all, ({ text }) => text.join()).values()]
+    const samples = copies.flatMap((same) => same.slice(0, 1))
+    const positions = new Map(copies.flatMap((same, at) => same.map(({ id }) => [id, at])))
     /** A search takes more than the stem: “auto” also finds “AutoTrader”. A word that finds too much else is left out. */
     async function searchFor({ stems, names, members }: Cluster): Promise<string | undefined> {
       const words: string[] = []
       const found = new Set<number>()
       for (const stem of new Set([...stems, ...names])) {
         const hits = await select(account, { q: `${IN_TITLE} ${wordOf(stem)}` }, signal)
-        const sampled = new Set(hits.flatMap((id) => positions.get(id) ?? []))
-        const inside = sampled.intersection(members)
-        if (inside.size < MIN_PRECISION * sampled.size || inside.isSubsetOf(found)) continue
+        const sampled = hits.flatMap((id) => positions.get(id) ?? [])
+        const inside = sampled.filter((at) => members.has(at))
+        if (inside.length < MIN_PRECISION * sampled.length || inside.every((at) => found.has(at))) continue
         words.push(wordOf(stem))
         for (const at of inside) found.add(at)
       }
       return found.size >= Math.max(MIN_MEMBERS, members.size / 2) ? `${IN_TITLE} ${words.join(' OR ')}` : undefined
     }
     const subjects: (FoundSubject & { clarity: number })[] = []
-    for (const cluster of clustersOf(await read(account, ids, vocabulary, signal)).take(MAX_CLUSTERS)) {
+    for (const cluster of clustersOf(samples).take(MAX_CLUSTERS)) {
       await setImmediate(undefined, { signal })
       const q = await searchFor(cluster)
       if (q) subjects.push({ name: nameOf(cluster.names, vocabulary), q, clarity: cluster.clarity })
