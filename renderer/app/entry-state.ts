@@ -6,7 +6,13 @@ import { useCallback, useRef, useState } from 'react'
 import { recentMap } from './recent-map.ts'
 
 /** Enough for a full browser history with several values per entry. */
-const statesByEntry = recentMap<unknown>(400)
+const MAX_STATES = 400
+let statesByEntry = recentMap<unknown>(MAX_STATES)
+
+/** Does what loading the page again does. */
+export function forgetEntryStates(): void {
+  statesByEntry = recentMap(MAX_STATES)
+}
 
 /** The history entry of the page. The entry of a dialog, or of a tab that was returned to, names the one that it continues. */
 export const pageEntry = (): string | undefined => history.state?.page ?? window.navigation?.currentEntry?.key

@@ -10,10 +10,12 @@ import { expect, onTestFinished } from 'vitest'
 import type { InputOf } from '../../../node-core/bin/client/client.ts'
 import { App } from '../../../renderer/app/app.tsx'
 import { createDrafts } from '../../../renderer/app/drafts.ts'
+import { forgetEntryStates } from '../../../renderer/app/entry-state.ts'
 import { hostOf } from '../../../renderer/app/host.ts'
 import { loadPreferences, type Preferences } from '../../../renderer/app/preferences.ts'
 import { createSession, type UrlSecret } from '../../../renderer/app/session/session.ts'
 import { createClient, type Fetch } from '../../../renderer/client.ts'
+import { presetLibrary } from '../../../renderer/screens/library/library-state.ts'
 import { sectionIds } from '../../../renderer/screens/settings/sections.ts'
 import { storeInMemory } from '../../../renderer/stored-value.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
@@ -60,7 +62,7 @@ export async function openApp(
   { capabilities, secret, bridge, preferences, intercept }: AppOptions = {},
 ): Promise<void> {
   closeApp()
-  onTestFinished(closeApp)
+  onTestFinished(endTest)
   dom.reconfigure({ url: node.url + path })
   const own = { requests: 0, isIntercepted: intercept !== undefined }
   pending = own
@@ -102,6 +104,13 @@ function closeApp(): void {
   Reflect.deleteProperty(window, 'vivim')
   localStorage.clear()
   sessionStorage.clear()
+}
+
+/** Test files share the UI's modules, so a search, selection or filter would otherwise reach the next test. */
+function endTest(): void {
+  closeApp()
+  forgetEntryStates()
+  presetLibrary({})
 }
 
 const isWriting = (): boolean => document.querySelector('[data-writing]') !== null
