@@ -1,8 +1,9 @@
 /** The overview, saved searches and the selection bar. */
 import { expect, it } from 'vitest'
+import { forgetEntryStates } from '../../renderer/app/entry-state.ts'
 import { forTest } from '../kit/cleanup.ts'
-import { done, fill, navigate, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
-import { chat, chatsOnSubjects, importChats } from '../kit/exports/subjects.ts'
+import { done, fill, navigate, openApp, press, screen, shows, user, waitFor } from '../kit/dom/app.ts'
+import { chat, chatsOnSubjects, importChats, unknownIds } from '../kit/exports/subjects.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 async function library() {
@@ -16,9 +17,7 @@ it('tags a subject’s chats from the import’s report, until Undo', async () =
   const { node, run, count } = await library()
   await openApp(node, `/import/${run.id}`)
   await press(/^Marathon/)
-  // The library's list has a Select button too, until the search replaces it.
   await shows('10 results')
-  await press('Select')
   await press('Select all')
   await shows('10 selected')
   await fill(screen.findByRole('textbox', { name: 'Tag' }), 'running')
@@ -37,6 +36,54 @@ it('shows the overview on the import screen once an import finishes there', asyn
   await importChats(node, chatsOnSubjects)
   await press(/^Marathon/)
   await shows('10 results')
+})
+
+it('shows the overview in the welcome once an import finishes there', async () => {
+  const node = forTest(await socialNode())
+  await openApp(node, '/welcome?step=import')
+  await shows('Try sample data')
+  await importChats(node, chatsOnSubjects)
+  await press(/^Marathon/)
+  await shows('10 results')
+})
+
+it('opens a subject again after a reload, by an address without its words', async () => {
+  const { node } = await library()
+  await openApp(node)
+  await press(/^Marathon/)
+  await shows('10 results')
+  const address = location.pathname + location.search
+  expect(address).not.toMatch(/marathon/i)
+  forgetEntryStates()
+  await openApp(node, address)
+  await shows('10 results')
+  await fill(screen.getByRole('searchbox'), 'second')
+  await shows('1 result')
+  expect(location.search).toBe('')
+})
+
+it('puts no numbers under the ticks of Select all', async () => {
+  const { node } = await library()
+  await openApp(node, '/search')
+  await fill(screen.findByRole('searchbox'), 'tenancy')
+  await press('Select all')
+  await shows('10 selected')
+  const ticks = screen.getAllByRole('checkbox', { checked: true })
+  expect(new Set(ticks.map((tick) => tick.closest('label')?.textContent))).toEqual(new Set(['']))
+})
+
+it('offers only tagging and archiving for more than 10,000', async () => {
+  const { node } = await library()
+  const items = unknownIds(10_001).map((id) => ({ id, archived: false, private: false }))
+  await openApp(node, '/search', {
+    intercept: async (route, send) => (route.includes('/conversation-selection') ? Response.json({ items, next: null }) : send()),
+  })
+  await fill(screen.findByRole('searchbox'), 'tenancy')
+  await press('Select all')
+  await shows('Only tagging and archiving take more than 10,000 at once.')
+  const isOff = (name: string | RegExp) => screen.getByRole('button', { name }).matches(':disabled, [aria-disabled=true]')
+  await waitFor(() => expect(isOff('Archive')).toBe(false))
+  expect([/^Move/, 'Make private', /^Export/, 'Delete …'].map(isOff)).toEqual([true, true, true, true])
 })
 
 it('keeps the selection when a double click on Select all ends on another row', async () => {
@@ -68,7 +115,6 @@ it('keeps later matches private when the user ticks that while making a search�
   const { node, count } = await library()
   await openApp(node, '/search')
   await fill(screen.findByRole('searchbox'), 'tenancy')
-  await press('Select')
   await press('Select all')
   await shows('10 selected')
   await press('Make private')

@@ -1,7 +1,7 @@
 /** The library's overview, and selecting and changing many conversations. */
 import { describe, expect, it } from 'vitest'
 import { forTest } from '../kit/cleanup.ts'
-import { type Chat, chat, chatsOnSubjects, importChats } from '../kit/exports/subjects.ts'
+import { type Chat, chat, chatsOnSubjects, importChats, unknownIds } from '../kit/exports/subjects.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { answerOf } from '../kit/nodes/token-calls.ts'
 
@@ -80,6 +80,17 @@ describe('a change of many', () => {
     await call('projects.set-private', { conversations: [ids.A], private: true })
     const { widened } = await call('conversations.tag', { conversations: [ids.A, ids.B], tag: 'Plants', preview: true })
     expect([widened, await select({ tag: ['plants'] })]).toMatchObject([[{ name: 'Gardener', conversations: 1 }], []])
+  })
+
+  it('refuses more than 10,000 in a call, and changes nothing', async () => {
+    const { call, ids, select } = await libraryOf(few)
+    const conversations = [ids.A, ...unknownIds(10_000)]
+    await expect(call('conversations.delete-many', { conversations })).rejects.toMatchObject({ code: 'bad-request' })
+    expect(await select({})).toContain('A')
+    expect(await call('conversations.delete-many', { conversations: conversations.slice(0, -1) })).toEqual({
+      changed: [ids.A],
+      missing: 9999,
+    })
   })
 
   it('skips and counts what was deleted meanwhile', async () => {

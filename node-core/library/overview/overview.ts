@@ -2,6 +2,7 @@
 import type { OpenAccount } from '../../base/accounts.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type libraryOverview, MIN_FOR_SUBJECTS } from '../../contract/api/library/overview.ts'
+import { toBase32 } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { headOf, type Library, rowsAt, states } from '../conversations/index.ts'
 import type { FoundSubject, SelectInput } from '../search/index.ts'
@@ -19,7 +20,7 @@ interface Known {
   foundAt: number
   countedAt: number
   conversations: number
-  items: (FoundSubject & { count: number })[]
+  items: (FoundSubject & { id: string; count: number })[]
 }
 
 /** A larger library's subjects come from this many conversations, spread evenly over its dates. */
@@ -70,6 +71,7 @@ export function createLibraryOverview(
       const read = all.filter((_, at) => (at * MAX_READ) % all.length < MAX_READ)
       const found = before?.items ?? (await subjects(account, read, signal))
       const items = await Array.fromAsync(found, async ({ name, q }) => ({
+        id: toBase32(keysOf(account.id).keyed('subject', q)),
         name,
         q,
         count: (await select(account, { q }, signal)).length,

@@ -1,20 +1,15 @@
 /** Passes a query to the search screen without putting it in the URL. */
 
-interface Pending {
-  words: string
-  /** The name of the subject that the words stand for. */
-  name: string | undefined
-}
-let pending: Pending | undefined
+let pending: string | undefined
 const listeners = new Set<() => void>()
 
-export function setPendingQuery(words: string, name?: string): void {
-  pending = { words, name }
+export function setPendingQuery(words: string): void {
+  pending = words
   for (const listener of listeners) listener()
 }
 
 /** Returns and clears the pending query. */
-export function takePendingQuery(): Pending | undefined {
+export function takePendingQuery(): string | undefined {
   const taken = pending
   pending = undefined
   return taken

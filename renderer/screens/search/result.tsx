@@ -55,6 +55,7 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
           part={[item]}
           selection={selection}
           name={hit?.snippet.text ?? found.conversation?.title ?? ''}
+          isNumbered={item !== found.conversation?.id}
           tabIndex={active ? 0 : -1}
         />
       )}

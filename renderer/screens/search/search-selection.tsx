@@ -15,10 +15,11 @@ interface Props {
   q: string
   filters: ReturnType<typeof filterInput>
   hits: readonly Hit[]
+  startsWithAll: boolean
   done(): void
 }
 
-export default function SearchSelection({ selection: { parts, change }, q, filters, hits, done }: Props) {
+export default function SearchSelection({ selection: { parts, change }, q, filters, hits, startsWithAll, done }: Props) {
   const [counted, setCounted] = useState<ReadonlyMap<string, Chosen>>(new Map())
   const titles = new Map(hits.map(({ conversation }) => [conversation?.id, conversation?.title]))
   const ids = new Set(parts.flat().map(conversationOf))
@@ -32,6 +33,7 @@ export default function SearchSelection({ selection: { parts, change }, q, filte
         change(chosen.map(({ id }) => [id]))
       }}
       all={q ? { q, ...filters } : undefined}
+      startsWithAll={startsWithAll}
       plainSearch={isPlainSearch({ q }) && Object.keys(filters).length === 0 ? q : undefined}
       done={done}
     />

@@ -1,5 +1,5 @@
 import { ListChecks } from 'lucide-react'
-import { useCallback, useEffect, useMemo, useRef } from 'react'
+import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
 import { pageEntry, useEntryState } from '../../app/entry-state.ts'
@@ -15,6 +15,7 @@ import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { dropSecondClick } from '../../components/second-click.ts'
 import { ModelInstallation } from '../../components/social/model-installation.tsx'
 import type { Part } from '../../components/social/parts/parts.ts'
 import { useByMeaning } from '../../queries/library/meaning.ts'
@@ -55,6 +56,11 @@ export default function Search() {
   // Undefined while nothing is being selected. The selection outlasts a query, so that several searches can add to it.
   const [parts, setParts] = useEntryState<readonly Part[] | undefined>('parts', undefined)
   const selection = parts && { parts, change: setParts }
+  const [startsWithAll, setStartsWithAll] = useState(false)
+  function setSelecting(on: boolean, withAll = false): void {
+    setParts(on ? [] : undefined)
+    setStartsWithAll(withAll)
+  }
   const screen = useRef<HTMLDivElement>(null)
   const field = useRef<HTMLInputElement>(null)
   const results = useRef<ResultsHandle>(null)
@@ -107,6 +113,7 @@ export default function Search() {
   const total = (hits.data?.pages[0]?.total ?? 0) + (posts.length > 0 ? (others.data?.pages[0]?.total ?? 0) : 0)
   const error = inLibrary ? hits.error : others.error
   const asking = asked !== '' && words.trim() !== ''
+  const canSelect = asking && inLibrary && found.length > 0
   const { fetchNextPage, hasNextPage, isFetchingNextPage } = hits
   const more = useCallback(() => {
     if (!isFetchingNextPage) void fetchNextPage()
@@ -204,8 +211,13 @@ export default function Search() {
               ))}
             </div>
           )}
-          {(parts || (asking && inLibrary && found.length > 0)) && (
-            <Button kind="quiet" aria-pressed={parts !== undefined} onClick={() => setParts(parts ? undefined : [])}>
+          {!parts && canSelect && (
+            <Button kind="quiet" onClickCapture={dropSecondClick} onClick={() => setSelecting(true, true)}>
+              {text('library.bulk.all')}
+            </Button>
+          )}
+          {(parts || canSelect) && (
+            <Button kind="quiet" aria-pressed={parts !== undefined} onClick={() => setSelecting(!parts)}>
               <ListChecks size={16} aria-hidden />
               {text('library.bulk.select')}
             </Button>
@@ -303,7 +315,8 @@ export default function Search() {
             q={inLibrary && asking ? asked : ''}
             filters={input}
             hits={found}
-            done={() => setParts(undefined)}
+            startsWithAll={startsWithAll}
+            done={() => setSelecting(false)}
           />
         </div>
       )}

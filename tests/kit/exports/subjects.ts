@@ -1,6 +1,7 @@
 /** A ChatGPT export of short chats, for tests of a library's subjects and selections. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { toBase32 } from '../../../node-core/contract/ids.ts'
 import { testFolder } from '../cleanup.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
 
@@ -48,6 +49,10 @@ export async function importChats(node: SocialNode, chats: readonly Chat[]) {
   await node.node.idle()
   return run
 }
+
+/** Well-formed ids that no conversation has. */
+export const unknownIds = (count: number): string[] =>
+  Array.from({ length: count }, (_, n) => toBase32(Buffer.from(String(n).padStart(16))))
 
 const topics = {
   sourdough: 'starter flour oven crust dough loaf',

@@ -33,7 +33,14 @@ export const libraryOverview = defineMethods({
     summary: 'Suggests the library’s subjects, the clearest first. Each is a search.',
     input: z.strictObject({ wait: z.boolean().optional().describe('Answers only once the subjects are worked out.') }),
     output: z.object({
-      items: z.array(z.object({ name: z.string(), q: z.string(), count })),
+      items: z.array(
+        z.object({
+          id: z.string().describe('Stays the same as long as `q` does, and reveals none of its words.'),
+          name: z.string(),
+          q: z.string(),
+          count,
+        }),
+      ),
       next: z.null(),
       pending: z.literal(true).optional().describe('They are being worked out in the background.'),
     }),

@@ -17,11 +17,12 @@ interface CheckboxProps {
   selection: PartSelection
   /** The start of the part's text. */
   name: string
+  /** Whether it shows its place in the post once it is selected. */
+  isNumbered?: boolean
   tabIndex?: number
 }
 
-/** A selected part shows its place in the post. */
-export function PartCheckbox({ part, selection: { parts, change }, name, tabIndex }: CheckboxProps) {
+export function PartCheckbox({ part, selection: { parts, change }, name, isNumbered = true, tabIndex }: CheckboxProps) {
   const text = useText()
   const number = parts.findIndex(([first]) => first === part[0]) + 1
   return (
@@ -33,7 +34,7 @@ export function PartCheckbox({ part, selection: { parts, change }, name, tabInde
         checked={number > 0}
         onChange={({ target }) => change(withPart(parts, part, target.checked))}
       />
-      <small aria-hidden>{number || ''}</small>
+      <small aria-hidden>{(isNumbered && number) || ''}</small>
     </label>
   )
 }

@@ -9,7 +9,6 @@ import { Button } from '../../../components/button.tsx'
 import { type Filters, libraryDefaults } from '../../../components/filters/filters.ts'
 import { useRead } from '../../../queries/api.ts'
 import { isInProgress, useImports } from '../../../queries/library/imports.ts'
-import { setPendingQuery } from '../../search/pending-query.ts'
 import { presetLibrary, useLibraryState } from '../library-state.ts'
 import { MonthChart } from './month-chart.tsx'
 import css from './overview.module.css'
@@ -60,15 +59,9 @@ function Subjects() {
       <h3>{text('organize.subjects')}</h3>
       {items.length === 0 && <small>{text('organize.subjects.pending')}</small>}
       <ul>
-        {items.slice(0, showsAll ? undefined : FIRST_SUBJECTS).map(({ name, q, count }) => (
-          <li key={q}>
-            <button
-              type="button"
-              onClick={() => {
-                setPendingQuery(q, name)
-                go('/search')
-              }}
-            >
+        {items.slice(0, showsAll ? undefined : FIRST_SUBJECTS).map(({ id, name, count }) => (
+          <li key={id}>
+            <button type="button" onClick={() => go(`/search?subject=${id}`)}>
               <bdi>{name}</bdi> <small>{intl.formatNumber(count)}</small>
             </button>
           </li>
