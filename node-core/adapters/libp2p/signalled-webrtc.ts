@@ -12,6 +12,7 @@ import { type DataChannel, type IceServer as NativeIceServer, PeerConnection } f
 import { VivimError } from '../../contract/errors.ts'
 import type { IceServer, SignalledWebRtc } from '../../ports/p2p.ts'
 import { permittedDescription } from './webrtc-description.ts'
+import { withoutSlowLookups } from './webrtc-waits.ts'
 
 /** A STUN server that does not answer would delay the description by over 20 seconds. */
 const GATHERING_MS = 3000
@@ -76,9 +77,10 @@ export function createSignalledWebRtc({
   let attempts = 0
 
   async function start(peer: string, servers: readonly IceServer[], offer?: string) {
+    const iceServers = await withoutSlowLookups(nativeServers(servers), ({ hostname }) => hostname)
     stopped.throwIfAborted()
     if (attempts >= MAX_ATTEMPTS) throw new VivimError('too-many-requests')
-    const native = new PeerConnection('', { iceServers: nativeServers(servers), disableAutoNegotiation: true })
+    const native = new PeerConnection('', { iceServers, disableAutoNegotiation: true })
     const channel = native.createDataChannel('', { negotiated: true, id: 0 })
     const [gathered, opened] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const ended = new AbortController()

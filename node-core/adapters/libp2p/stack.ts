@@ -28,6 +28,7 @@ import { gossipService } from './gossip.ts'
 import { ipfsService } from './ipfs.ts'
 import { optionalTransport } from './optional-transport.ts'
 import { supportsWebRtc } from './webrtc-support.ts'
+import { withoutSlowLookups } from './webrtc-waits.ts'
 
 /** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
 interface TransportManager {
@@ -45,6 +46,9 @@ export type Stack = Libp2p<{
   relay?: CircuitRelayService
   internals: { transports: TransportManager; upgrader: Upgrader }
 }>
+
+/** Of a URL such as `stun:example.org:3478` or `stun:[::1]`. */
+const hostOfStun = (url: string): string => url.replace(/^stun:\[?|\]?(:\d+)?$/g, '')
 
 /** Loads QUIC and WebRTC. The peer works without them, because their native modules may not load on every system. */
 async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
@@ -77,7 +81,9 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
       const certificate = webRtcCertificate(key)
       // Without an explicit list, both transports contact public STUN servers.
       transports.push(lastingWebRtcDirect({ certificate, rtcConfiguration: { iceServers: [] } }))
-      const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
+      const rtcConfiguration = async () => ({
+        iceServers: (await withoutSlowLookups((await stunServers?.()) ?? [], hostOfStun)).map((urls) => ({ urls })),
+      })
       hasWebRtc = !confined
       if (hasWebRtc) transports.push(webRTC({ rtcConfiguration }))
     } catch {

@@ -6,11 +6,13 @@ import { setImmediate } from 'node:timers/promises'
 import type { Startable } from '@libp2p/interface'
 import { cleanup } from 'node-datachannel'
 import { closeListeners } from './webrtc-listener.ts'
+import { hasLoopbackUdp } from './webrtc-waits.ts'
 
 let runningPeers = 0
 
 async function release(peer: string): Promise<void> {
-  closeListeners(peer)
+  // Otherwise the listeners end with the process.
+  if (await hasLoopbackUdp()) closeListeners(peer)
   // Data channels close in an immediate.
   await setImmediate()
   if (runningPeers === 0) cleanup()

@@ -15,6 +15,8 @@ export interface Host {
   place(line: readonly string[]): string[]
   /** Drops TCP and UDP packets that belong to no outgoing connection. */
   blockIncoming(): void
+  /** Drops every UDP packet that arrives, also on loopback. */
+  blockUdp(): void
   /** The open TCP and UDP sockets that are not on loopback, or all of them. */
   sockets(all?: boolean): string[]
   /** Starts a program that ends with the internet. */
@@ -57,6 +59,10 @@ const HOST_FIREWALL = `table inet host {
   chain incoming { type filter hook input priority 0; iifname "eth0" meta l4proto { tcp, udp } ct state new drop; }
 }\n`
 
+const UDP_FIREWALL = `table inet udp_filter {
+  chain incoming { type filter hook input priority 0; meta l4proto udp drop; }
+}\n`
+
 export function newInternet(): Internet {
   const names: string[] = []
   const children: ChildProcess[] = []
@@ -91,6 +97,7 @@ export function newInternet(): Internet {
       address,
       place,
       blockIncoming: () => void execFileSync('ip', place(['nft', HOST_FIREWALL]).slice(1)),
+      blockUdp: () => void execFileSync('ip', place(['nft', UDP_FIREWALL]).slice(1)),
       sockets: (all = false) =>
         execFileSync('ip', place(['ss', '-Hantup']).slice(1), { encoding: 'utf8' })
           .split('\n')
