@@ -80,6 +80,18 @@ describe('a post that was shared with one friend', () => {
     expect((await ada.call('notifications.list', {})).items[0]).toMatchObject({ subject: id, read: true })
   })
 
+  it('is seen in the feed, also if release 0.10.0 stored its notification', async () => {
+    await publish(bo, 'Before the upgrade', { people: [ada.did] })
+    const { id } = ada.context.accountOf(ada.did)
+    const group = new Uint8Array(ada.context.keysOf(id).keyed('cached-group', 'notifications.item\0unseen share'))
+    const sql = 'DELETE FROM cached_group WHERE account = ? AND grouped = ?'
+    expect(await ada.context.writer.execute([{ sql, parameters: [id, group] }])).toMatchObject([{ count: 1 }])
+    await ada.stop()
+    await ada.start()
+    await ada.call('feed.mark-seen', {})
+    expect(await counts()).toEqual(nothing)
+  })
+
   it('has a reply that stays unread on the bell until the post is opened', async () => {
     const [opened, other] = [await publish(ada, 'One', { people: [bo.did] }), await publish(ada, 'Two', { people: [bo.did] })]
     for (const id of [opened, other]) await reply(bo, id, 'Thanks')

@@ -25,6 +25,7 @@ const BACKLOG_COALESCE_MS = 2000
 const SEEN = 'seen'
 /** The notices of single posts outside circles. */
 const UNSEEN_SHARE = 'unseen share'
+const isUnseenShare = ({ kind, circle, isSeen }: StoredNotice): boolean => kind === 'share' && !circle && !isSeen
 const ELSEWHERE = 'counted elsewhere'
 /** The feed and the list of chats count these themselves. */
 const isCountedElsewhere = ({ kind }: Notice): boolean => kind === 'share' || kind === 'message'
@@ -68,7 +69,7 @@ export function createNotifications(
     groups: (notice) => {
       const circle = circleOfPost(notice)
       const state = notice.isSeen ? SEEN : isCountedElsewhere(notice) ? ELSEWHERE : []
-      const share = notice.kind === 'share' && !notice.circle && !notice.isSeen ? UNSEEN_SHARE : []
+      const share = isUnseenShare(notice) ? UNSEEN_SHARE : []
       return [notice.from, notice.subject ?? [], circle ? postsGroup(circle) : [], state, share].flat()
     },
     limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
@@ -83,6 +84,7 @@ export function createNotifications(
   })
   const { isWanted, ...levels } = createLevels(context)
   const exclusive = createLocks()
+  const withoutEarlierShares = new Set<Did>()
   const listeners: Parameters<Notifications['onNotice']>[0][] = []
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
@@ -108,6 +110,11 @@ export function createNotifications(
   async function markSeen(account: Did, notices: readonly StoredNotice[]): Promise<void> {
     for (const notice of notices) await stored.put(account, idOf(notice), { ...notice, isSeen: true })
   }
+  /** Releases before 0.11.0 put no notice into `UNSEEN_SHARE`, so the first look after a start reads all unread ones. */
+  const unseenShares = async (account: Did): Promise<StoredNotice[]> =>
+    withoutEarlierShares.has(account)
+      ? (await stored.list(account, { group: UNSEEN_SHARE, limit: MAX_NOTIFICATIONS })).items
+      : (await unreadSince(account, 0)).filter(isUnseenShare)
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
   async function unreadPosts(account: Did, circle: string): Promise<StoredNotice | undefined> {
     const [latest] = (await stored.list(account, { group: postsGroup(circle), limit: 1 })).items
@@ -160,9 +167,10 @@ export function createNotifications(
     markSeen: (account, wasSeen) =>
       exclusive(account, async () => markSeen(account, (await unreadSince(account, 0)).filter(wasSeen))),
     markSharesSeen: (account) =>
-      exclusive(account, async () =>
-        markSeen(account, (await stored.list(account, { group: UNSEEN_SHARE, limit: MAX_NOTIFICATIONS })).items),
-      ),
+      exclusive(account, async () => {
+        await markSeen(account, await unseenShares(account))
+        withoutEarlierShares.add(account)
+      }),
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {
