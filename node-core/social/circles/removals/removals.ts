@@ -22,7 +22,7 @@ import { catchUpRemovals, MAX_WAITING } from './catch-up.ts'
 import { listOf, othersIn, sendList, takeList } from './lists.ts'
 import { circleRemovals, postRemoving, type RemovalRequest, removalRefused } from './messages.ts'
 import { type Removal, removalKey } from './removal.ts'
-import { digestOf, isAllowed, mayModerate, removalLists, removals, removalsOf, requestFor } from './store.ts'
+import { digestOf, isAllowed, mayModerate, removalLists, removals, removalsOf, requestFor, storedRemovals } from './store.ts'
 
 const REQUESTS_PER_SENDER_AND_HOUR = 300
 const REFUSALS_PER_SENDER_AND_DAY = 20
@@ -66,11 +66,10 @@ export function createRemovals(
     for (const circle of await joinedCircles(records(account), account)) {
       if (isFromBackup(membership, account, circle.id)) continue
       const isOwner = circle.owner === account
-      const waiting = await records(account).cached([removals], 'waiting', async () =>
-        (await records(account).all(removals)).filter(({ value }) => value.state === 'waiting'),
+      const waiting = (await storedRemovals(records(account))).filter(
+        (one) => one.circle === circle.id && one.state === 'waiting',
       )
-      for (const { key, value } of waiting)
-        if (value.circle === circle.id && (isOwner || !isAllowed(circle, value))) await decideOne(account, key)
+      for (const one of waiting) if (isOwner || !isAllowed(circle, one)) await decideOne(account, removalKey(circle.id, one.id))
       const removed = isOwner ? listOf(await all(account), circle.id) : []
       if (removed.length === 0 || (await records(account).get(removalLists, circle.id))?.digest === digestOf({ removed }))
         continue

@@ -7,7 +7,7 @@ import { scopedId } from '../../../crypto/scoped-id.ts'
 import { can, findMember, type StoredCircle } from '../rules.ts'
 import { circles } from '../store.ts'
 import { type RemovalList, type RemovalRequest, signedList } from './messages.ts'
-import { type Removal, type Removals, removal, states } from './removal.ts'
+import { type Removal, type Removals, removal, removalKey, states } from './removal.ts'
 
 /** They stay when the account leaves the circle, so that nothing comes back if it returns. */
 export const removals = defineCollection({
@@ -48,13 +48,20 @@ export const requestFor = (circle: StoredCircle, who: string, request: RemovalRe
 export const isAllowed = (circle: StoredCircle, { by, request }: Removal): boolean =>
   request !== undefined && mayModerate(circle, by, request.writer)
 
+/** After a change, it reads only the changed records. */
+export const storedRemovals = (records: Records): Promise<readonly Removal[]> =>
+  records.derived(removals, 'stored', ({ value }) => value)
+
 /** All removals, each in the state that the current member list gives it. */
 export const removalsOf = (records: Records): Promise<Removals> =>
   records.cached([removals, circles], 'current', async () => {
     const current = new Map<string, Removal>()
-    for (const { key, value } of await records.all(removals)) {
+    for (const value of await storedRemovals(records)) {
       const circle = value.state === 'waiting' ? await records.get(circles, value.circle) : undefined
-      current.set(key, circle && !isAllowed(circle, value) ? { ...value, state: 'refused' } : value)
+      current.set(
+        removalKey(value.circle, value.id),
+        circle && !isAllowed(circle, value) ? { ...value, state: 'refused' } : value,
+      )
     }
     return current
   })
