@@ -57,6 +57,11 @@ const countReceived = ({ node }: Machine, counts: Record<string, number>): void 
       return true
     },
   })
+/** Finishes sending first, so that the count does not depend on how much this computer sends in the usual eight seconds. */
+async function quit(person: Machine): Promise<void> {
+  await person.node?.finishSending({ onOverdue() {} })
+  await person.stop()
+}
 const kilobytesOf = (mails: typeof submitted): number =>
   Math.round(mails.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1000)
 
@@ -70,7 +75,7 @@ async function formCircle([owner, ...invited]: Machine[]): Promise<string> {
   const { id: circle } = await owner.call('circles.create', { name: 'Friends' })
   for (const { call } of invited) await call('invites.accept', { text: (await owner.call('invites.create', { circle })).link })
   for (let round = 0; round < 4; round++) await world.wait(70_000)
-  for (const person of people) await world.quit(person)
+  for (const person of people) await quit(person)
   return circle
 }
 say('Forming the circle …')
@@ -135,7 +140,7 @@ for (const [visit, actions] of planWeek().entries()) {
       await world.wait(0)
       await world.wait(pauseSeconds * 1000)
     })
-  await counted('quit', () => world.quit(person))
+  await counted('quit', () => quit(person))
 }
 const week = submitted.slice(mailsBefore)
 

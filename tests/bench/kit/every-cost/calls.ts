@@ -65,6 +65,8 @@ function reads(account: Account): Call[] {
     .map(([name, { input }]) => [name, { ...inputFor(input, valuesOf(account)), ...special[name] }, name])
   const more = [
     ...['posts', 'messages', 'people', 'all'].map((scope) => ['search.find', { q: QUERY, in: scope }, `search.find in ${scope}`]),
+    ['search.find', { q: 'wat', prefix: true }, 'search.find by a prefix'],
+    ['search.find', { q: 'zzyzx', in: 'messages' }, 'search.find in messages, without a hit'],
     // The smaller account has five chats with this tag.
     ['conversations.list', { tag: ['topic0'], limit: 5 }, 'conversations.list by tag'],
     ['feed.list', { cards: true, circle }, 'feed.list of a circle'],
@@ -95,6 +97,7 @@ function writes({ call, conversation, circle, chat, posts, spare }: Account): Ca
     'feed.pin-reply': () => call('feed.pin-reply', { id: reply }),
     'feed.reply, busy': (round) => call('feed.reply', { id: posts[1], text: sentence(round) }),
     'feed.like': (round) => call(round % 2 ? 'feed.unlike' : 'feed.like', { id: posts[3] }),
+    'feed.mark-seen': () => call('feed.mark-seen', {}),
     'chats.send': (round) => call('chats.send', { chat, text: sentence(round) }),
     async 'shares.create'() {
       share = (await call('shares.create', { items: [conversation], policy: { circles: [circle] } })).id
