@@ -34,11 +34,11 @@ it.each(['network', 'status'])('does not call the server “this computer” on 
 })
 
 it.each([
-  ['/', 'It is stored on this server, whose operator can read it.'],
+  ['/', 'to read and search it here'],
   ['/import', 'They are stored on this server, whose operator can read them.'],
   ['/settings/storage', 'delete your account under Settings'],
   ['/settings/devices', 'This server'],
-])('says on %s that the library is on a server', async (path, words) => {
+])('does not call the server “this machine” on %s', async (path, words) => {
   await openApp(bo, path)
   await loaded()
   await expect.poll(() => document.body.textContent).toContain(words)

@@ -1,6 +1,5 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
-import { usePlaceText } from '../../app/language/place-text.ts'
 import buttons from '../../components/button.module.css'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
@@ -49,7 +48,7 @@ export function EmptyList(props: {
 
 /** The empty library. `alone` adds the notes link that the list header normally provides. */
 export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
-  const text = usePlaceText()
+  const text = useText()
   const isArriving = useStatus().data?.account.incomplete
   return (
     <Empty
