@@ -48,13 +48,15 @@ const liveArtifactPage = {
   },
 }
 
-/** The contract's summaries and descriptions are for the OpenAPI document. The page never shows them, so it need not load them. */
+/** The contract's summaries, descriptions and names of schemas are for the OpenAPI document. The page never shows them, so it need not load them. */
 const withoutApiDocs = {
   name: 'without-api-docs',
   enforce: 'pre' as const,
   transform: (code: string, id: string): string | undefined =>
     id.includes('/node-core/contract/')
-      ? code.replaceAll(/\.describe\(\s*'[^'\\\n]*',?\s*\)/g, '').replaceAll(/^( {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
+      ? code
+          .replaceAll(/\.describe\(\s*'[^'\\\n]*',?\s*\)|\.meta\(\{ id: '\w+' \}\)/g, '')
+          .replaceAll(/^( {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
       : undefined,
 }
 
@@ -95,7 +97,7 @@ const chunkGroups = [
   // What chooses the feed as the first screen, and what the feed shares with the next group, which it must not wait for.
   {
     name: 'news',
-    test: /[\\/](?:(?:coming-back|news-start|circle-links)\.tsx|save-file\.ts|api[\\/]computers\.ts|maximize-2\.mjs)$/,
+    test: /[\\/](?:(?:coming-back|news-start|circle-links)\.tsx|save-file\.ts|api[\\/](?:computers|social[\\/]shares)\.ts|maximize-2\.mjs)$/,
   },
   // The parts of the frame that load once the first screen has its data.
   {

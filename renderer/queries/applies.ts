@@ -5,7 +5,6 @@
 import { agents } from '../../node-core/contract/api/library/agents.ts'
 import { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import { projects } from '../../node-core/contract/api/library/projects.ts'
-import { shares } from '../../node-core/contract/api/social/shares.ts'
 import { tokens } from '../../node-core/contract/api/tokens.ts'
 import { sessionSources } from '../../node-core/contract/library/sources.ts'
 import { useLatch } from '../components/hooks/use-latch.ts'
@@ -33,13 +32,6 @@ export function useProjectsApply(): boolean {
 export function useContactsApply(): boolean {
   const profile = useProfile().data?.profile
   return useLatch(Boolean(profile && profile.following + profile.followers > 0))
-}
-
-/** The profile is public, or has followers. */
-export function useFollowersApply(): boolean {
-  const count = useProfile().data?.profile?.followers
-  const address = useRead(shares['shares.web-address'], { use: 'profile' }, { enabled: count === 0, fresh: true }).data
-  return useLatch(Boolean(count) || (address !== undefined && address.state !== 'none'))
 }
 
 /** There is something to lose, and it lacks backups or a saved recovery phrase. The node decides that. */

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { afterAll, beforeEach, expect, it } from 'vitest'
 import { z } from 'zod'
 import { decryptMessage, encryptMessage } from '../../node-core/contract/social/links/cipher.ts'
-import { guestLimits } from '../../node-core/contract/social/links/replies.ts'
+import { guestLimits } from '../../node-core/contract/social/links/guest-reply.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { hostedAddress, linkHost, refuse, threadOf, visit } from '../kit/social/link-host.ts'
 

@@ -2,7 +2,7 @@
 import type { webLinks } from '../../contract/api/social/web-links.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { decoded, type Handlers } from '../../contract/method.ts'
-import type { GuestReply } from '../../contract/social/links/replies.ts'
+import type { GuestReply } from '../../contract/social/links/guest-reply.ts'
 import type { ScopedCall } from '../../library/conversations/index.ts'
 
 export interface GuestThread {

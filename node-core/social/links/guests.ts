@@ -1,7 +1,7 @@
 /** Guests' replies and the author's answers. They are kept apart from the feed, so no circle, search or assistant reads them. */
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type GuestReply, guestLimits } from '../../contract/social/links/replies.ts'
+import { type GuestReply, guestLimits } from '../../contract/social/links/guest-reply.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { LinksDeps } from './deps.ts'
 

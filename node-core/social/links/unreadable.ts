@@ -4,8 +4,8 @@
  */
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { Did } from '../../contract/ids.ts'
+import { guestLimits } from '../../contract/social/links/guest-reply.ts'
 import type { HostComment } from '../../contract/social/links/privatebin.ts'
-import { guestLimits } from '../../contract/social/links/replies.ts'
 import type { LinksDeps } from './deps.ts'
 import { keyOf, type StoredUpload } from './store.ts'
 

@@ -1,5 +1,7 @@
 /** Turns the edits and patches of coding agents into lines of a diff. Pure. */
-import { parsePatch, structuredPatch } from 'diff'
+// The package's index would put its other kinds of diff into the feed's script.
+import { structuredPatch } from 'diff/lib/patch/create.js'
+import { parsePatch } from 'diff/lib/patch/parse.js'
 
 export interface FileChange {
   readonly path: string

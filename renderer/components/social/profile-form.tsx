@@ -3,7 +3,7 @@ import { type Profile, people } from '../../../node-core/contract/api/social/peo
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { useFollowersApply } from '../../queries/applies.ts'
+import { useFollowersApply } from '../../queries/followers-apply.ts'
 import { useHasWebAddress } from '../../queries/web-address.ts'
 import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'

@@ -3,7 +3,7 @@ import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../node-core/contract/api/social/web-links.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
-import { guestLimits } from '../../../node-core/contract/social/links/replies.ts'
+import { guestLimits } from '../../../node-core/contract/social/links/guest-reply.ts'
 import type { PostUnit } from '../../../node-core/contract/social/post.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'

@@ -25,7 +25,7 @@ export function Notes() {
   if (!data) return <Pending error={error} />
   const names = new Map(distinctNames(all, text))
   const notes = new Map(data.projects.map((one) => [one.project, one]))
-  const shown = [...notes.keys().filter((id) => !added.includes(id)), ...added]
+  const shown = [...[...notes.keys()].filter((id) => !added.includes(id)), ...added]
   const others = [...names].filter(([id]) => !shown.includes(id))
   const isPrivate = (id: string): boolean => notes.get(id)?.private ?? all.some((one) => one.id === id && one.rule === 'private')
   return (

@@ -1,7 +1,7 @@
 /** The commands for a share's link: uploading it to a link host, its guests' replies, and checking it after a restore. */
 
 import { VivimError } from '../../../contract/errors.ts'
-import { guestLimits } from '../../../contract/social/links/replies.ts'
+import { guestLimits } from '../../../contract/social/links/guest-reply.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { pluralize } from '../../cli/format.ts'
 import { guestReplyLines, hostedLines, restoredLinkLines, unreadableLines, uploadShare } from '../../cli/sharing/link.ts'

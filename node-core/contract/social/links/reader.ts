@@ -6,18 +6,9 @@ import { postLimits } from '../post.ts'
 import { NONCE_BYTES, openBox, openLinkPackage, parseJson, sealBox } from '../share-package.ts'
 import type { HostedAddress, LinkAddress, OwnAddress } from './address.ts'
 import { toBase64, utf8 } from './cipher.ts'
+import { type GuestDraft, type GuestReply, guestLimits, guestReply } from './guest-reply.ts'
 import { privateBin } from './privatebin.ts'
-import {
-  type CommentDeps,
-  commentOf,
-  decryptComments,
-  type GuestDraft,
-  type GuestReply,
-  guestLimits,
-  guestReply,
-  postComment,
-  replyFields,
-} from './replies.ts'
+import { type CommentDeps, commentOf, decryptComments, postComment, replyFields } from './replies.ts'
 import { decryptUpload, type Upload } from './upload.ts'
 
 export interface OpenedLink extends Omit<Upload, 'publicKey'> {

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react'
 import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { webLinks } from '../../../../node-core/contract/api/social/web-links.ts'
-import { guestLimits } from '../../../../node-core/contract/social/links/replies.ts'
+import { guestLimits } from '../../../../node-core/contract/social/links/guest-reply.ts'
 import { ExternalLink } from '../../../../node-core/view/markdown/elements.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { withoutSaved } from '../../../queries/drafts.ts'

@@ -1,5 +1,5 @@
 import { useIntl } from 'react-intl'
-import type { GuestReply } from '../../../../node-core/contract/social/links/replies.ts'
+import type { GuestReply } from '../../../../node-core/contract/social/links/guest-reply.ts'
 import { useText } from '../../../app/language/language.tsx'
 import social from '../social.module.css'
 import css from './links.module.css'
