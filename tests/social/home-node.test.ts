@@ -96,7 +96,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await laptop.start()
 })
 
-it('sends only the messages that were still undelivered when an account is restored from a backup on a new node', async () => {
+it('sends only the messages that were still undelivered once the restore of a backup on a new node is confirmed', async () => {
   const folder = testFolder()
   await settled(laptop)
   await forgetSeen()
@@ -111,6 +111,9 @@ it('sends only the messages that were still undelivered when an account is resto
     prepare: (dataDirectory, keychain) => restoreBackup(path, { ...machine, dataDirectory, keychain, phrase }),
   }).then(withMessaging)
   await pointsAt(restored)
+  await settled(restored)
+  expect(bob.received).toEqual([])
+  await restored.call('shares.keep-links', {})
   await settled(restored)
   expect(bob.received).toEqual(['unsent'])
 
