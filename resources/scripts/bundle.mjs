@@ -158,6 +158,8 @@ await build({
     rolldownOptions: {
       input,
       preserveEntrySignatures: false,
+      // The source maps name each module, so the bundle needs no comment with its path.
+      experimental: { attachDebugInfo: 'none' },
       // React libraries mark their modules "use client", which means nothing here.
       onwarn: (warning, warn) => (warning.code === 'MODULE_LEVEL_DIRECTIVE' ? undefined : warn(warning)),
       // Keep the output flat, because workers are resolved relative to the chunk that starts them.
