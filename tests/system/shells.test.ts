@@ -74,7 +74,7 @@ describe.each(['sh', 'bash', 'zsh', 'fish', 'pwsh'])('%s', (shell) => {
     const write = (folder: string, seed: number) =>
       writeSession('opencode', history, { host, folder, now: 1e12, random: (length) => new Uint8Array(length).fill(seed) })
     const { id, path, command } = await write(home, 1)
-    expect(run(command)).toEqual([home, 'import', path, home, '--session', id])
+    expect(run(command)).toEqual([home, 'session', 'import', path, home, '--session', id])
     expect(run((await write(join(home, 'gone'), 2)).command)).toEqual([])
   })
 
