@@ -15,11 +15,12 @@ afterEach(() => {
 /** Places a call whose connection finds two candidates. `respond` is the node's response to each signal with candidates. */
 async function dial(respond) {
   const channel = new EventTarget()
+  const stats = new Map()
   class Connection extends EventTarget {
     createDataChannel = () => channel
     createOffer = async () => ({ type: 'offer', sdp: 'v=0' })
     getTransceivers = () => []
-    getStats = async () => new Map()
+    getStats = async () => stats
     addTransceiver() {}
     close() {}
     async setLocalDescription() {
@@ -42,7 +43,7 @@ async function dial(respond) {
   const call = new PeerCall(request, () => {}, { id: 'call', peer: 'did:key:bo', kind: 'audio', outgoing: true })
   call.dial()
   await vi.advanceTimersByTimeAsync(0)
-  return { call, channel, arrived }
+  return { call, channel, arrived, stats }
 }
 
 const fails = (code) => () => Promise.reject(new VivimError(code))
@@ -72,6 +73,16 @@ it('stops repeating candidates when the call connects', async () => {
   channel.dispatchEvent(new Event('open'))
   await vi.advanceTimersByTimeAsync(BROWSER_LIMIT_MS)
   expect(respond).toHaveBeenCalledOnce()
+})
+
+it('shows the route when the browser names it only after the call has connected', async () => {
+  const { call, channel, stats } = await dial(async () => {})
+  channel.dispatchEvent(new Event('open'))
+  await vi.advanceTimersByTimeAsync(0)
+  expect(call.state.path).toBeUndefined()
+  stats.set('transport', { type: 'transport', selectedCandidatePairId: 'pair' }).set('pair', {})
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(call.state.path).toBe('direct')
 })
 
 it('hangs up at once between two attempts, and sends no candidates afterwards', async () => {

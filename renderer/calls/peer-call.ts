@@ -18,6 +18,7 @@ const CONNECT_MS = 30_000
 /** Chromium gives up after 15 seconds without a route, which is sooner than the node reports a stalled request. */
 const CANDIDATES_TIMEOUT_MS = 5000
 const CANDIDATES_RETRY_MS = 1000
+const PATH_RETRY_MS = 500
 
 type Candidate = NonNullable<Signal['ice']>[number]
 export type Outcome = EndReason | 'transferred' | 'elsewhere' | 'missed' | 'no-relay' | 'no-device'
@@ -192,7 +193,7 @@ export class PeerCall {
       clearTimeout(this.#timer)
       this.#update({ phase: 'active' })
       this.#report()
-      void pathOf(connection).then((path) => path && this.#update({ path }))
+      void this.#showPath(connection)
     })
     const listener: TransferListener = {
       progress: (bytes) => this.#update({ bytes }),
@@ -211,6 +212,13 @@ export class PeerCall {
         const flags = typeof data === 'string' ? data.split(' ', 2) : []
         this.#update({ remoteMuted: flags.includes('muted'), remoteCamera: flags.includes('camera') })
       })
+  }
+
+  /** The browser caches its statistics, so just after connecting they may not name the route yet. */
+  async #showPath(connection: RTCPeerConnection): Promise<void> {
+    const path = await pathOf(connection)
+    if (path) this.#update({ path })
+    else if (!this.#ended()) setTimeout(() => void this.#showPath(connection), PATH_RETRY_MS)
   }
 
   #report(): void {
