@@ -26,3 +26,19 @@ it('joins a word that the subject’s texts use', () => {
 it('does not join a word that only one similar conversation uses', () => {
   expect(stemsOf(sample('bad', ...words('topic0-', 12)))).toContainEqual(['topic0'])
 })
+
+it('ranks a word with two meanings below a smaller subject with one', () => {
+  const about = (title: string, topic: string, count: number): Sample[] =>
+    Array.from({ length: count }, () => sample(title, ...words(topic, 12)))
+  const clusters = [
+    ...clustersOf([...library, ...about('oil', 'cook', 5), ...about('oil', 'drill', 3), ...about('tide', 'sea', 5)]),
+  ]
+  const clarityOf = (stem: string) => clusters.find(({ stems }) => stems[0] === stem)?.clarity
+  expect(clarityOf('oil')).toBeLessThan(clarityOf('tide'))
+})
+
+it('makes no subject whose name is in only two titles', () => {
+  const text = [...words('own', 12), 'maps', 'hero', 'bad']
+  const found = stemsOf(...['bad', 'bad', 'maps', 'hero'].map((title) => sample(title, ...text, ...words('habit', 12))))
+  expect(found.flat()).not.toContain('bad')
+})

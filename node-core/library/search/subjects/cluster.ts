@@ -35,10 +35,14 @@ const MIN_FIT = { several: 0.16, one: 0.2 }
 const MAX_DISTANCE = { seed: 0.25, added: 0.05 }
 /** A seed must be among this many of its cluster's heaviest stems, unless it names a series. Otherwise the name would mislead. */
 const NAMING_STEMS = 40
-/** A seed's distance is measured on this many of its conversations. */
+/** See `spreadOf`. Unrelated conversations have this spread. */
+const RANDOM_SPREAD = 0.5
+/** A distance or a spread is measured on this many of a group's conversations. */
 const MEASURED = 20
 const PART_FITTING = 0.75
 export const MIN_MEMBERS = 4
+/** A name that fewer titles have says little about the other members. */
+const MIN_NAMED = 3
 const MAX_STEMS = 16
 /** A second word of this part of the titles is part of the name. */
 const PART_NAMED = 0.7
@@ -52,10 +56,13 @@ interface TitleWord {
 
 const meanOf = (some: readonly number[], value: (at: number) => number): number =>
   some.reduce((sum, at) => sum + value(at), 0) / some.length
+const measured = (members: readonly number[]): number[] => members.filter((_, at) => (at * MEASURED) % members.length < MEASURED)
 
 /** A conversation can be in several clusters. */
 export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
-  const { counts, uses, rarity, sumOf, cosinesWith, cohesionOf, distanceOf } = createLikeness(samples.map(({ text }) => text))
+  const { counts, uses, rarity, sumOf, cosinesWith, cohesionOf, distanceOf, spreadOf } = createLikeness(
+    samples.map(({ text }) => text),
+  )
   const titled = new Map<string, number[]>()
   for (const [at, { title }] of samples.entries())
     for (const stem of new Set(title)) titled.set(stem, (titled.get(stem) ?? []).concat(at))
@@ -127,8 +134,7 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
     )
     .flatMap((word) => {
       const { stem, members, cohesion } = word
-      const sample = members.filter((_, at) => (at * MEASURED) % members.length < MEASURED)
-      const confidence = 1 - meanOf(sample, (at) => distanceOf(at, members, stem)) / MAX_DISTANCE.seed
+      const confidence = 1 - meanOf(measured(members), (at) => distanceOf(at, members, stem)) / MAX_DISTANCE.seed
       return confidence > 0 ? { ...word, confidence, score: members.length * Math.sqrt(cohesion * confidence) } : []
     })
   for (const seed of seeds.sort((a, b) => b.score - a.score)) {
@@ -136,9 +142,15 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
     const cluster = grow(seed)
     const { members } = cluster
     if (members.difference(taken).size < MIN_MEMBERS || !isNamedBy(seed, members)) continue
-    for (const at of members) taken.add(at)
     const names = namesOf(cluster, seed.members)
     const named = new Set(names.flatMap((stem) => titled.get(stem)!)).intersection(members)
-    yield { ...cluster, names, clarity: Math.sqrt(named.size * members.size * cohesionOf([...members]) * seed.confidence) }
+    if (named.size < MIN_NAMED) continue
+    for (const at of members) taken.add(at)
+    const compared = measured([...members])
+    // A word of many titles is a subject by itself, even if its conversations share little else.
+    const rare = cluster.stems.filter((stem) => titled.get(stem)!.length < SERIES.titles)
+    const unity = 1 - meanOf(compared, (at) => spreadOf(at, compared, members, rare)) / RANDOM_SPREAD
+    const strength = Math.sqrt(named.size * members.size * cohesionOf([...members]) * seed.confidence)
+    yield { ...cluster, names, clarity: unity * strength }
   }
 }

@@ -73,5 +73,16 @@ export function createLikeness(texts: readonly (readonly string[])[]) {
       for (const member of [at, ...others]) cosines[member] = -1
       return cosines.filter((cosine) => cosine >= median).length / Math.max(1, texts.length - others.length - 1)
     },
+    /**
+     * Like `distanceOf`, but a mean over the `compared` members, and without `stems`. So it is high if only one of those
+     * stems holds the group together, as “oil” holds cooking and drilling.
+     */
+    spreadOf(at: number, compared: readonly number[], group: ReadonlySet<number>, stems: readonly string[]): number {
+      const cosines = cosinesWith(new Map([...vectors[at]!].filter(([stem]) => !stems.includes(stem))))
+      const outside = cosines.filter((_, other) => !group.has(other))
+      const others = compared.filter((other) => other !== at)
+      const nearer = others.reduce((sum, other) => sum + outside.filter((cosine) => cosine >= cosines[other]!).length, 0)
+      return nearer / Math.max(1, others.length * outside.length)
+    },
   }
 }
