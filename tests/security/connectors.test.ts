@@ -1,5 +1,5 @@
 /** Sign-in to `/mcp` by OAuth: the providers' apps as mocks, and everything that must be refused. */
-import { UnauthorizedError } from '@modelcontextprotocol/sdk/client/auth.js'
+import { UnauthorizedError } from '@modelcontextprotocol/client'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { ATTEMPTS_PER_MINUTE } from '../../node-core/assistants/connectors/authorization-server.ts'
 import { oauthPaths } from '../../node-core/assistants/connectors/paths.ts'

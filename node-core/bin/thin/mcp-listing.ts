@@ -1,7 +1,5 @@
 /** The description and tool list of `vivim mcp`, taken from the server that the node runs at `/mcp`. The bundle holds the result as data. */
-import { Client } from '@modelcontextprotocol/sdk/client/index.js'
-import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js'
-import { SUPPORTED_PROTOCOL_VERSIONS } from '@modelcontextprotocol/sdk/types.js'
+import { Client, InMemoryTransport, SUPPORTED_PROTOCOL_VERSIONS } from '@modelcontextprotocol/client'
 import { createMcpServer } from '../../assistants/tools/mcp-server.ts'
 import { isSharedTool, type ToolName } from '../../assistants/tools/tool-definitions.ts'
 import { agentClients } from '../../contract/api/library/agents.ts'

@@ -1,7 +1,5 @@
 /** An app that signs in to an MCP server with the SDK's OAuth client. */
-import { UnauthorizedError } from '@modelcontextprotocol/sdk/client/auth.js'
-import { Client } from '@modelcontextprotocol/sdk/client/index.js'
-import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/streamableHttp.js'
+import { Client, StreamableHTTPClientTransport, UnauthorizedError } from '@modelcontextprotocol/client'
 import { expect } from 'vitest'
 
 /** It registers itself unless `document` has a `client_id`. */
@@ -31,7 +29,7 @@ export function mockApp(document: { client_id?: string; redirect_uris: string[] 
       const first = transport()
       await expect(client.connect(first)).rejects.toThrow(UnauthorizedError)
       const back = await browse(kept.url)
-      await first.finishAuth(back.searchParams.get('code'))
+      await first.finishAuth(back.searchParams)
       await client.connect(transport())
       return back
     },

@@ -15,8 +15,8 @@ const isPassedOn = (name: string): boolean => !/^(?:VIVIM_|CREDENTIALS_DIRECTORY
 /** Returns why a search failed, if it did. */
 export async function tryServer({ entry, line: [command = '', ...args] }: ConfiguredServer, version: string) {
   const [{ Client }, { StdioClientTransport }] = await Promise.all([
-    import('@modelcontextprotocol/sdk/client/index.js'),
-    import('@modelcontextprotocol/sdk/client/stdio.js'),
+    import('@modelcontextprotocol/client'),
+    import('@modelcontextprotocol/client/stdio'),
   ])
   const own = entry['env'] ?? entry['environment']
   const variables = [
@@ -31,7 +31,7 @@ export async function tryServer({ entry, line: [command = '', ...args] }: Config
   try {
     await client.connect(transport, { timeout: TIMEOUT_MS })
     const call = { name: 'search', arguments: { query: 'vivim', limit: 1 } }
-    const { isError, content } = await client.callTool(call, undefined, { timeout: TIMEOUT_MS })
+    const { isError, content } = await client.callTool(call, { timeout: TIMEOUT_MS })
     return isError ? String((content as { text?: string }[])[0]?.text) : undefined
   } catch (error) {
     return errors.trim() || (error instanceof Error ? error.message : String(error))
