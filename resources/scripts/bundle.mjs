@@ -89,6 +89,21 @@ const withoutDefaultFont = {
 }
 
 /**
+ * On Node, MCP's client and server each bring their own copy of Ajv, of 300 kB. Our tools are validated with Zod, so both get the
+ * small validator that the library uses in browsers.
+ * @type {import('vite').Plugin}
+ */
+const smallMcpValidator = {
+  name: 'small-mcp-validator',
+  load: (id) =>
+    /@modelcontextprotocol\/(client|server)\/dist\/shimsNode\.mjs$/.test(id)
+      ? `export { CfWorkerJsonSchemaValidator as DefaultJsonSchemaValidator } from '@modelcontextprotocol/server/validators/cf-worker'
+export { default as process } from 'node:process'
+export const CORS_IS_POSSIBLE = false`
+      : undefined,
+}
+
+/**
  * Importing a built-in module as ESM evaluates all its getters. That loads a second HTTP client and the root
  * certificates, which take 2 MB, and for `util` it delays each thin client by 5 ms. As CommonJS they load on use.
  * @type {import('vite').Plugin}
@@ -145,7 +160,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineText, staticFeatures, withoutDefaultFont, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
+  plugins: [inlineText, staticFeatures, withoutDefaultFont, smallMcpValidator, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },

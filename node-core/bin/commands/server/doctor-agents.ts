@@ -14,10 +14,9 @@ const isPassedOn = (name: string): boolean => !/^(?:VIVIM_|CREDENTIALS_DIRECTORY
 
 /** Returns why a search failed, if it did. */
 export async function tryServer({ entry, line: [command = '', ...args] }: ConfiguredServer, version: string) {
-  const [{ Client }, { StdioClientTransport }] = await Promise.all([
-    import('@modelcontextprotocol/client'),
-    import('@modelcontextprotocol/client/stdio'),
-  ])
+  // The bundler drops a library's unused exports only if each import is destructured directly.
+  const { Client } = await import('@modelcontextprotocol/client')
+  const { StdioClientTransport } = await import('@modelcontextprotocol/client/stdio')
   const own = entry['env'] ?? entry['environment']
   const variables = [
     ...Object.entries(process.env).filter(([name]) => isPassedOn(name)),
