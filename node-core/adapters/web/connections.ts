@@ -51,7 +51,7 @@ export const directDialer: Dialer = async ({ host, port, addresses }, signal) =>
 }
 
 /**
- * Node 24.24 fails a request whose socket has unread bytes when the request takes it, and those can be the server's half of the
+ * Node 26.15 fails a request whose socket has unread bytes when the request takes it, and those can be the server's half of the
  * handshake. So the socket counts as connecting, which delays the handshake, until the request has it.
  */
 function startTls(socket: Socket, host: string, trust: Trust): Socket {

@@ -1,4 +1,7 @@
-/** Finds frame boundaries in a zstd stream (RFC 8878). Node's decoder stops at a frame that ends in the middle of a write. */
+/**
+ * Finds frame boundaries in a zstd stream (RFC 8878). The decoder of Node 26.6 stops at a frame that ends in the middle of a write.
+ * That of 26.10 does not, so this can go once the project requires 26.10 and Electron contains it.
+ */
 
 const FRAME_MAGIC = 0xfd2fb528
 /** The low four bits of a skippable frame's magic number are free. */
