@@ -42,7 +42,7 @@ export const catalogue = {
   'update-failed': entry(422, 'VIVIM was not updated.'),
   'command-outdated': entry(
     409,
-    'The installed vivim command could not be updated, so the library was not upgraded. Run this release’s “vivim setup”, or “vivim setup --undo”.',
+    'The installed vivim command could not be updated, so the library was not upgraded. Run “vivim update”, or “npm run -s vivim -- setup copy” in this release’s source folder. To remove the command instead, run “vivim setup --undo”.',
   ),
   'model-damaged': entry(422, 'A file of the model failed its check, and was not used.'),
   'model-unreachable': entry(502, 'The model could not be downloaded. Another attempt resumes the download.', true),

@@ -7,6 +7,8 @@ import { devNull } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { argumentsOf, changeInstalledOptions, optionsOf, parseLaunchRequest, relaunchArguments } from '../../main/options.ts'
+import { isCopyBehind } from '../../node-core/assistants/setup/installed-copy.ts'
+import { agentFolders } from '../../node-core/config/agent-folders.ts'
 import { dataDirectoryOf } from '../../node-core/config/folders.ts'
 import { attempt } from '../../node-core/contract/attempt.ts'
 import { snapOf } from '../../node-core/contract/snap-folder.ts'
@@ -15,7 +17,7 @@ import { installedApp, separateApp } from './app-found.mjs'
 import { buildId, cleanUp, launchApp, place, Refusal, registerApp, replaceApp } from './app-install.mjs'
 import { NoWindow, untilLoaded } from './app-watch.mjs'
 import { installProblem } from './linux-sandbox.mjs'
-import { cache, callerFolder, root, say } from './runtime.mjs'
+import { cache, callerFolder, root, runNode, say } from './runtime.mjs'
 
 const declined = join(cache, 'install-declined')
 const FIRST_VERSION_THAT_REPORTS = '0.9.0'
@@ -72,6 +74,19 @@ async function agreesToInstall(library) {
   } finally {
     terminal.close()
   }
+}
+
+/**
+ * Replaces the installed copy of the command, if the app is about to upgrade its library. The app would do so too, but has no Node
+ * to give. If this fails, the app tries, and says what to run.
+ * @param {string | undefined} library the data folder, unless it is the usual one
+ */
+export async function refreshCommand(library) {
+  const { env, platform } = process
+  const dataDirectory = dataDirectoryOf(library, env)
+  if (!(await isCopyBehind({ agentFolders: agentFolders(env, platform), dataDirectory, platform }))) return
+  say('Updating the installed vivim command …')
+  await runNode([join(root, 'out/node/vivim.js'), 'setup', 'copy', '--data', dataDirectory])
 }
 
 /**
@@ -134,8 +149,10 @@ export async function openInstalled(args, isAsked) {
   try {
     const options = libraryOptions(args)
     if (!(await prepare(options, isAsked))) return false
-    const { data = '' } = optionsOf(libraryArguments(args, true), callerFolder)
-    if (snapOf(data))
+    const { data } = optionsOf(libraryArguments(args, true), callerFolder)
+    // An earlier app, which stays if its refresh fails, could not open a library that the new command has upgraded.
+    if (installedApp()?.version === version) await refreshCommand(data)
+    if (data && snapOf(data))
       say(
         `Your library is in ${data}, which snapd will delete. Move it, as “From a snap’s terminal” in docs/guide/installing.md describes.`,
       )

@@ -167,8 +167,7 @@ await build({
   build: {
     ssr: true,
     outDir: join(out, 'node'),
-    // The app gives these bundles to an installed copy of the command, which keeps its Node 24 (installed-copy.ts).
-    target: 'node24',
+    target: 'node26',
     sourcemap: true,
     rolldownOptions: {
       input,

@@ -16,7 +16,8 @@ function machine() {
   function release(version: string, node = 'test "$1" = -e || cat "$1"'): AgentHost {
     put(`${version}/package.json`, '{}')
     put(`${version}/out/node/vivim.js.map`, '')
-    const cliCommand = [put(`${version}/node`, `#!/bin/sh\n${node}\n`, 0o755), put(`${version}/out/node/vivim.js`, version)]
+    const script = `#!/bin/sh\ntest "$1" = --version && exec echo v26.0.0\n${node}\n`
+    const cliCommand = [put(`${version}/node`, script, 0o755), put(`${version}/out/node/vivim.js`, version)]
     return { ...host, version, cliCommand, dataDirectory: join(home, 'data') }
   }
   const launcher = join(host.agentFolders.installation, 'vivim')
@@ -127,6 +128,45 @@ describe.skipIf(process.platform === 'win32')('the installed copy', () => {
     expect(running()).toBe('1.0.0')
     await beforeOpening(app, false, join(home, '2.0.0'))
     expect(running()).toBe('2.0.0')
+  })
+
+  describe('with Node 24', () => {
+    async function outdated() {
+      const made = machine()
+      const first = made.release('1.0.0')
+      await installCopy(first)
+      made.setSchema(SCHEMA - 1)
+      const node = async () => join((await installedCopy(first))?.folder ?? '', 'node')
+      writeFileSync(await node(), readFileSync(await node(), 'utf8').replace('v26.0.0', 'v24.24.0'))
+      const next = made.release('2.0.0')
+      const app = { ...next, cliCommand: ['VIVIM', '--cli', '--'] }
+      const state = async () => [made.running(), execFileSync(await node(), ['--version'], { encoding: 'utf8' }).trim()]
+      return { ...made, next, app, root: join(made.home, '2.0.0'), state }
+    }
+
+    it('stays as it is when a packaged app refuses to upgrade the store', async () => {
+      const { app, root, state, copies } = await outdated()
+      await expect(beforeOpening(app, false, root)).rejects.toMatchObject({
+        code: 'command-outdated',
+        detail: expect.stringContaining('needs Node 26, and has v24.24.0'),
+      })
+      expect([await state(), copies().length]).toEqual([['1.0.0', 'v24.24.0'], 1])
+    })
+
+    it('gets the Node of a newer command', async () => {
+      const { next, state } = await outdated()
+      await beforeOpening(next, false)
+      expect(await state()).toEqual(['2.0.0', 'v26.0.0'])
+    })
+
+    it('gets the packaged Node of an app that runs from a checkout', async () => {
+      const { put, app, root, state } = await outdated()
+      const name = `node-${process.platform}-${process.arch}`
+      put('2.0.0/package.json', JSON.stringify({ optionalDependencies: { [name]: '26.0.0' } }))
+      put(`2.0.0/node_modules/${name}/bin/node`, readFileSync(join(root, 'node'), 'utf8'), 0o755)
+      await beforeOpening(app, false, root)
+      expect(await state()).toEqual(['2.0.0', 'v26.0.0'])
+    })
   })
 
   it('keeps one path for Node on macOS', async () => {

@@ -20,6 +20,9 @@ import { type ProgramFile, packagedNode, programFiles } from './program-files.ts
 /** The newest schema of the store that this program knows. */
 export const SCHEMA = 30
 
+/** The oldest Node that runs this program. */
+const NODE_MAJOR = 26
+
 /** A younger folder may be one that another setup is still filling. */
 const KEPT_MS = 10 * 60_000
 
@@ -35,9 +38,11 @@ export interface Copy {
   build: string
 }
 
-const launcherFile = ({ agentFolders, platform }: AgentHost): string =>
+type Place = Pick<AgentHost, 'agentFolders' | 'dataDirectory' | 'platform'>
+
+const launcherFile = ({ agentFolders, platform }: Place): string =>
   join(agentFolders.installation, platform === 'win32' ? 'vivim.mjs' : 'vivim')
-const storesFile = ({ agentFolders }: AgentHost): string => join(agentFolders.installation, 'stores')
+const storesFile = ({ agentFolders }: Place): string => join(agentFolders.installation, 'stores')
 /** Exists if the user lets VIVIM check for releases. It is no setting, because earlier releases refuse unknown ones. */
 export const releaseCheckFile = ({ agentFolders }: AgentHost): string => join(agentFolders.installation, 'newest-release')
 
@@ -71,18 +76,22 @@ function launcherText(host: AgentHost, { folder, schema, version, build }: Copy)
 }
 
 /** Null if there is no launcher that setup wrote. */
-const launcherFacts = async (host: AgentHost): Promise<RegExpExecArray | null> =>
+const launcherFacts = async (host: Place): Promise<RegExpExecArray | null> =>
   FACTS.exec((await readIfThere(launcherFile(host)).catch(() => undefined)) ?? '')
 
-export async function installedCopy(host: AgentHost): Promise<Copy | undefined> {
+export async function installedCopy(host: Place): Promise<Copy | undefined> {
   const [, version = '', schema, build = '', name] = (await launcherFacts(host)) ?? []
   const folder = name && join(host.agentFolders.installation, name)
   return folder && existsSync(folder) ? { folder, version, schema: Number(schema), build } : undefined
 }
 
 /** Whether setup has been run for this data directory. */
-export const servesStore = async (host: AgentHost): Promise<boolean> =>
+const servesStore = async (host: Place): Promise<boolean> =>
   (await readIfThere(storesFile(host)).catch(() => undefined))?.split('\n').includes(host.dataDirectory) === true
+
+/** Whether the copy could no longer open this data directory's store once this program has migrated it. */
+export const isCopyBehind = async (host: Place): Promise<boolean> =>
+  ((await installedCopy(host))?.schema ?? SCHEMA) < SCHEMA && (await servesStore(host))
 
 export const isNewer = (copy: Copy | undefined, { version }: AgentHost): boolean =>
   copy !== undefined && (copy.schema - SCHEMA || compareVersions(copy.version, version)) > 0
@@ -115,6 +124,9 @@ async function fill(folder: string, files: readonly ProgramFile[], nodes: readon
     await place({ name, source, isImmutable: true }, folder)
     const run = (...words: string[]) => promisify(execFile)(join(folder, name), words, { cwd: folder, windowsHide: true })
     try {
+      // An older Node would pass the other checks, and fail in later commands.
+      const version = (await run('--version')).stdout.trim()
+      if (Number.parseInt(version.slice(1), 10) < NODE_MAJOR) throw new Error(`It needs Node ${NODE_MAJOR}, and has ${version}.`)
       await run('-e', 'new (require("./node_modules/better-sqlite3"))(":memory:")')
       await run('out/node/vivim.js', '--version')
       for (const one of folders) await syncFolder(one)
@@ -178,18 +190,10 @@ async function replaceCopy(host: AgentHost, root: string, isGoingBack: boolean):
   await makeFolder(installation)
   const folder = await newCopyFolder(host)
   try {
-    // The app has no Node to give, so its copy keeps the earlier one.
-    const own = programRoot(host)
-      ? [packagedNode(root), host.cliCommand[0]]
-      : previous
-        ? [join(previous.folder, node), nodeFile(host, previous.folder)]
-        : []
-    await fill(
-      folder,
-      files,
-      own.flatMap((path) => (path && existsSync(path) ? path : [])),
-      node,
-    )
+    // A packaged app has no Node to give, because its fuses forbid running it as one. It can only keep the earlier copy's.
+    const fallback = programRoot(host) ? host.cliCommand[0] : previous && nodeFile(host, previous.folder)
+    const nodes = [packagedNode(root), fallback].flatMap((path) => (path && existsSync(path) ? path : []))
+    await fill(folder, files, nodes, node)
     if (isKept(await installedCopy(host))) throw new VivimError('conflict', 'A newer VIVIM was installed meanwhile.')
     await switchTo(host, { folder, version: host.version, schema: SCHEMA, build })
   } catch (error) {

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { readIfThere } from '../../adapters/optional-file.ts'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import type { AgentHost } from '../../assistants/host.ts'
-import { installCopy, installedCopy, SCHEMA, servesStore } from '../../assistants/setup/installed-copy.ts'
+import { installCopy, isCopyBehind, SCHEMA } from '../../assistants/setup/installed-copy.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { agrees, type Prompting } from '../cli/questions.ts'
 
@@ -33,12 +33,10 @@ export async function beforeOpening(config: AgentHost, isAutomatic: boolean, app
       'conflict',
       'The library was rolled back. Run the previous release’s “vivim setup”, or this one’s to upgrade it again.',
     )
-  // The agents' copy could not open the store after the migration.
-  const isBehind = ((await installedCopy(config))?.schema ?? SCHEMA) < SCHEMA
   const refuse = (cause: Error): never => {
     throw appRoot ? new VivimError('command-outdated', cause.message, { cause }) : cause
   }
-  if (isBehind && (await servesStore(config)) && (await installCopy(config, false, appRoot).catch(refuse)))
+  if ((await isCopyBehind(config)) && (await installCopy(config, false, appRoot).catch(refuse)))
     await (await import('../../assistants/setup/service.ts')).userService(config).restart()
   if (wouldUpgradeAgain) await rm(storeFiles(config.dataDirectory).rolledBack)
 }
