@@ -1,6 +1,5 @@
 /** Declares features, and creates them in order. A feature can use only those before it, so there are no cycles. */
 import type { FeatureContext, FeatureHooks } from '../base/feature.ts'
-import type { MigrationSql } from '../util/define-migration.ts'
 import type { CleanupStack } from './cleanup.ts'
 
 export interface Declaration<Services = never, Created = FeatureHooks> {
@@ -9,10 +8,7 @@ export interface Declaration<Services = never, Created = FeatureHooks> {
    * methods (`status.get`). Everything else is for the operator.
    */
   readonly hosted?: readonly string[]
-  /** SQL by the schema version that adds it. Never edit that of a released version. */
-  readonly tables?: Readonly<Record<number, MigrationSql | readonly MigrationSql[]>>
-  /** Imports the feature's code only here, so that a program which needs just the schema loads none of it. */
-  create(context: FeatureContext, services: Services): Promise<Created>
+  create(context: FeatureContext, services: Services): Created | Promise<Created>
 }
 
 interface Built<Services, Handlers> {

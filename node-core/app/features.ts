@@ -1,33 +1,64 @@
 /** The features that follow the library's, each after the ones it uses. Those of the network and the social ones have their own files. */
 
+import { createFirstRun } from '../account/first-run/first-run.ts'
+import { createTokens } from '../account/tokens/tokens.ts'
+import { createConnectors } from '../assistants/connectors/connectors.ts'
+import { continuingHandlers } from '../assistants/continuing/handlers.ts'
+import { setupHandlers } from '../assistants/setup/handlers.ts'
+import { createReleaseCheck } from '../assistants/setup/release-check.ts'
+import { createLive } from '../base/live/live.ts'
 import type { Did } from '../contract/ids.ts'
 import { decoded } from '../contract/method.ts'
+import { readingHandlers } from '../library/bookmarks/reading.ts'
+import { starHandlers } from '../library/bookmarks/stars.ts'
+import { createCapture } from '../library/capture/capture.ts'
+import { createUploads } from '../library/capture/uploads.ts'
+import { exportHandlers } from '../library/export/export.ts'
 import { newestPosition } from '../log/tail.ts'
+import { createCollector } from '../network/pickup/collector.ts'
+import { createCopies } from '../social/copies/index.ts'
+import { createDeltaChat } from '../social/delta-chat/delta-chat.ts'
+import { createDrafts } from '../social/drafts/drafts.ts'
+import { socialExport } from '../social/export/export.ts'
+import { guestReader } from '../social/export/guests.ts'
+import { postExportHandlers } from '../social/export/posts.ts'
+import { createLinks } from '../social/links/links.ts'
+import { blocked as blocks } from '../social/people/collections.ts'
+import { createTeam } from '../social/projects/team.ts'
+import { createSources } from '../social/sources/sources.ts'
+import { deltaChatCalls } from './delta-chat.ts'
+import { createDeviceChanges } from './device-changes/feature.ts'
+import { createManaging } from './home-server/managing.ts'
+import { createServing } from './home-server/serving.ts'
 import { internalApi } from './internal-api.ts'
 import { libraryFeatures } from './library-features.ts'
+import { syncPeers } from './network/peer-sync.ts'
+import { createNewcomers } from './newcomers.ts'
+import { createOverview } from './overview/feature.ts'
+import { createProblemList } from './problems.ts'
+import { createRenewalFeature } from './renewal.ts'
 import { socialFeatures } from './social-features.ts'
+import { createStatus } from './status.ts'
+import { createDamageRepair } from './storage/damage-repair.ts'
 
 export const features = socialFeatures
   // After the features that handle messages, so that it starts after them and stops before them.
   .add('pickup', {
-    async create(context, { delivery }) {
-      const { blocked: blocks } = await import('../social/people/collections.ts')
-      return (await import('../network/pickup/collector.ts')).createCollector(context, { delivery, blocks })
-    },
+    create: (context, { delivery }) => createCollector(context, { delivery, blocks }),
   })
   .add('tokens', {
     hosted: ['tokens'],
-    async create(context, { hosting, devices, library: { library } }) {
+    create(context, { hosting, devices, library: { library } }) {
       const hasTag = async (account: Did, tag: string) =>
         [...(await library.facets.having(context.accountOf(account).id, 'tag', [tag]))].length > 0
-      return (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices, hasTag })
+      return createTokens(context, { hosting, devices, hasTag })
     },
   })
   .add('connectors', {
     // For the operator's other accounts. The feature itself refuses invited users.
     hosted: ['connectors'],
-    create: async (context, { tokens, tunnel, hosting, outbound, workAhead }) =>
-      (await import('../assistants/connectors/connectors.ts')).createConnectors(context, {
+    create: (context, { tokens, tunnel, hosting, outbound, workAhead }) =>
+      createConnectors(context, {
         tokens,
         tunnel,
         hasPublicIpv4: outbound.hasPublicIpv4,
@@ -38,8 +69,8 @@ export const features = socialFeatures
   })
   .add('team', {
     hosted: ['offers'],
-    create: async (context, { library: { library, projects }, sessions, circles, sharing, feed }) =>
-      (await import('../social/projects/team.ts')).createTeam(context, {
+    create: (context, { library: { library, projects }, sessions, circles, sharing, feed }) =>
+      createTeam(context, {
         library,
         groups: projects.index.groups,
         sessions,
@@ -51,28 +82,25 @@ export const features = socialFeatures
   })
   .add('links', {
     hosted: ['web-links'],
-    async create(context, { outbound, delivery, hosting, invites, notifications, people, sharing }) {
-      const { createLinks } = await import('../social/links/links.ts')
+    create(context, { outbound, delivery, hosting, invites, notifications, people, sharing }) {
       const http = outbound.createClient(() => {})
       return createLinks({ context, http, delivery, hosting, invites, notifications, people, sharing }, sharing.handlers)
     },
   })
   .add('bookmarks', {
     hosted: ['positions', 'visits', 'stars'],
-    async create(context, { library: { library } }) {
-      const { readingHandlers } = await import('../library/bookmarks/reading.ts')
-      const { starHandlers } = await import('../library/bookmarks/stars.ts')
-      return { handlers: { ...readingHandlers(context, library), ...starHandlers(context, library) } }
-    },
+    create: (context, { library: { library } }) => ({
+      handlers: { ...readingHandlers(context, library), ...starHandlers(context, library) },
+    }),
   })
   .add('drafts', {
     hosted: ['drafts'],
-    create: async (context) => (await import('../social/drafts/drafts.ts')).createDrafts(context),
+    create: (context) => createDrafts(context),
   })
   .add('live', {
     hosted: ['live'],
-    create: async (context, { library, notifications, dispatch }) =>
-      (await import('../base/live/live.ts')).createLive(context, {
+    create: (context, { library, notifications, dispatch }) =>
+      createLive(context, {
         changes: library.handlers['events.stream'],
         newest: (account) => newestPosition(context.reader, context.accountOf(account).id),
         hints: notifications.handlers['notifications.stream'],
@@ -92,75 +120,61 @@ export const features = socialFeatures
   })
   .add('capture', {
     hosted: ['captures', 'extension', 'sources'],
-    async create(context, { imports: { jobs, stoppedFolders }, library: { library }, outbound, dispatch, page }) {
-      const { createCapture } = await import('../library/capture/capture.ts')
-      return createCapture(context, {
+    create: (context, { imports: { jobs, stoppedFolders }, library: { library }, outbound, dispatch, page }) =>
+      createCapture(context, {
         jobs,
         stoppedFolders,
         library,
         page,
         web: outbound.createClient(() => {}),
         ownerCall: (account) => internalApi(dispatch(), account),
-      })
-    },
+      }),
   })
   .add('uploads', {
     hosted: ['uploads'],
-    async create(context, { library: { library }, imports: { jobs }, tokens, outbound }) {
-      const { createUploads } = await import('../library/capture/uploads.ts')
-      return createUploads(context, { library, jobs, tokensOf: tokens.list, web: outbound.createClient(() => {}) })
-    },
+    create: (context, { library: { library }, imports: { jobs }, tokens, outbound }) =>
+      createUploads(context, { library, jobs, tokensOf: tokens.list, web: outbound.createClient(() => {}) }),
   })
   .add('sources', {
-    async create(context, { library: { library, projects, handlers }, bulk, capture: { traceLinkCopies }, sharing, dispatch }) {
-      const { createSources } = await import('../social/sources/sources.ts')
-      return createSources(context, {
+    create: (context, { library: { library, projects, handlers }, bulk, capture: { traceLinkCopies }, sharing, dispatch }) =>
+      createSources(context, {
         library,
         groupsOf: projects.index.groups,
         traceLinkCopies,
         sharing,
         ownerCall: (account) => internalApi(dispatch(), account),
         earlier: { ...handlers, ...bulk.handlers },
-      })
-    },
+      }),
   })
   // After federation, whose bridge must be the first.
   .add('deltaChat', {
     hosted: ['delta-chat'],
-    async create(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, capture, dispatch }) {
-      const { createDeltaChat } = await import('../social/delta-chat/delta-chat.ts')
-      const calls = (await import('./delta-chat.ts')).deltaChatCalls(capture, dispatch)
+    create(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, capture, dispatch }) {
+      const calls = deltaChatCalls(capture, dispatch)
       return createDeltaChat(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, ...calls })
     },
   })
   .add('continuing', {
     hosted: ['continuations'],
-    create: async (context, { dispatch }) => ({
-      handlers: (await import('../assistants/continuing/handlers.ts')).continuingHandlers(context, (account, limits) =>
-        internalApi(dispatch(), account, limits),
-      ),
+    create: (context, { dispatch }) => ({
+      handlers: continuingHandlers(context, (account, limits) => internalApi(dispatch(), account, limits)),
     }),
   })
   .add('agents', {
-    async create(context, { dispatch, workAhead }) {
-      const { setupHandlers } = await import('../assistants/setup/handlers.ts')
-      return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account), workAhead.assistants.add) }
-    },
+    create: (context, { dispatch, workAhead }) => ({
+      handlers: setupHandlers(context, (account) => internalApi(dispatch(), account), workAhead.assistants.add),
+    }),
   })
   .add('releases', {
-    create: async (context, { outbound }) =>
-      (await import('../assistants/setup/release-check.ts')).createReleaseCheck(context, outbound.releaseClient),
+    create: (context, { outbound }) => createReleaseCheck(context, outbound.releaseClient),
   })
   .add('export', {
     hosted: ['export'],
-    async create(
+    create(
       { accountOf, clock },
       { library: { library, damage, projects }, blobs, people, circles, sharing, feed, links, hooks },
     ) {
-      const { exportHandlers } = await import('../library/export/export.ts')
-      const { socialExport } = await import('../social/export/export.ts')
-      const { postExportHandlers } = await import('../social/export/posts.ts')
-      const readGuests = (await import('../social/export/guests.ts')).guestReader(links.handlers)
+      const readGuests = guestReader(links.handlers)
       const circleName = async (account: Did, circle: string) => (await circles.roster(account, circle))?.name
       const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed.exports, readGuests)
       const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
@@ -182,13 +196,12 @@ export const features = socialFeatures
   })
   .add('damageRepair', {
     hosted: ['damage.list', 'damage.accept'],
-    create: async (_, { store, blobs, library, imports: { jobs }, sync: { following } }) =>
-      (await import('./storage/damage-repair.ts')).createDamageRepair(store, { checks: library.damage, blobs, jobs, following }),
+    create: (_, { store, blobs, library, imports: { jobs }, sync: { following } }) =>
+      createDamageRepair(store, { checks: library.damage, blobs, jobs, following }),
   })
   .add('deviceChanges', {
-    async create(context, { devices, computers, delivery, mail, dispatch }) {
-      const { createDeviceChanges } = await import('./device-changes/feature.ts')
-      return createDeviceChanges(context, {
+    create: (context, { devices, computers, delivery, mail, dispatch }) =>
+      createDeviceChanges(context, {
         devices,
         computers,
         dispatch,
@@ -197,11 +210,10 @@ export const features = socialFeatures
           delivery.retryNow()
           mail.reconnect()
         },
-      })
-    },
+      }),
   })
   .add('privateSearchProblems', {
-    async create({ problems }, { savedSearches, delivery, sync, dispatch }) {
+    create({ problems }, { savedSearches, delivery, sync, dispatch }) {
       // `computers.list` has only the computers that exchange mail with this one.
       async function othersOf(account: Did) {
         const { items } = await internalApi(dispatch(), account)('computers.list', {})
@@ -220,49 +232,45 @@ export const features = socialFeatures
   })
   .add('status', {
     hosted: ['status.get', 'account.get', 'storage.get'],
-    create: async (context, { store, blobs, imports, sync, urls }) =>
-      (await import('./status.ts')).createStatus(context, { store, blobs, imports, sync, urls }),
+    create: (context, { store, blobs, imports, sync, urls }) => createStatus(context, { store, blobs, imports, sync, urls }),
   })
   .add('problems', {
     hosted: ['problems'],
-    create: async (context, { status: { optionsFor }, devices: { strandedDevices }, dispatch }) =>
-      (await import('./problems.ts')).createProblemList(context, {
+    create: (context, { status: { optionsFor }, devices: { strandedDevices }, dispatch }) =>
+      createProblemList(context, {
         optionsFor,
         strandedDevices,
         apiOf: (account) => internalApi(dispatch(), account),
       }),
   })
   .add('firstRun', {
-    async create(context, { store: { keychain }, devices: { sessions }, status, backups, replacement }) {
-      const { createFirstRun } = await import('../account/first-run/first-run.ts')
-      return createFirstRun(context, {
+    create: (context, { store: { keychain }, devices: { sessions }, status, backups, replacement }) =>
+      createFirstRun(context, {
         keychain,
         provenAt: sessions.provenAt,
         restore: replacement.restore,
         handlers: { ...status.handlers, ...backups.handlers },
-      })
-    },
+      }),
   })
   // Late, because it starts replication, which may need the peer.
   .add('renewal', {
     hosted: ['nodes.list', 'nodes.sync', 'nodes.remove'],
-    create: async (_, { store, sync, devices, computers }) =>
-      (await import('./renewal.ts')).createRenewalFeature(store, sync, devices, computers),
+    create: (_, { store, sync, devices, computers }) => createRenewalFeature(store, sync, devices, computers),
   })
   .add('copies', {
-    create: async (context, { delivery, mail, membership, renewal: { replaceKey } }) =>
-      (await import('../social/copies/index.ts')).createCopies(context, { delivery, mail: mail.marks, membership, replaceKey }),
+    create: (context, { delivery, mail, membership, renewal: { replaceKey } }) =>
+      createCopies(context, { delivery, mail: mail.marks, membership, replaceKey }),
   })
   .add('newcomers', {
-    create: async (context, { hosting, dispatch }) =>
-      (await import('./newcomers.ts')).createNewcomers(context, {
+    create: (context, { hosting, dispatch }) =>
+      createNewcomers(context, {
         hosting,
         apiOf: (account) => internalApi(dispatch(), account),
       }),
   })
   .add('homeServer', {
-    create: async (context, { store, sync, devices: { lan }, newcomers, renewal: { reauthorized }, dispatch }) =>
-      (await import('./home-server/serving.ts')).createServing(context, {
+    create: (context, { store, sync, devices: { lan }, newcomers, renewal: { reauthorized }, dispatch }) =>
+      createServing(context, {
         account: store.first.did,
         apiOf: (account) => internalApi(dispatch(), account),
         newcomers,
@@ -273,19 +281,19 @@ export const features = socialFeatures
   })
   .add('servers', {
     hosted: ['servers.list', 'servers.authorize', 'servers.add-person', 'servers.set-address', 'servers.back-up'],
-    create: async (context, { store, sync, devices, pairing, peer, proxies, dispatch }) =>
-      (await import('./home-server/managing.ts')).createManaging(context, {
+    create: (context, { store, sync, devices, pairing, peer, proxies, dispatch }) =>
+      createManaging(context, {
         account: store.first.did,
         call: (name, input) => internalApi(dispatch(), store.first.did)(name, input),
         sync,
-        peers: (await import('./network/peer-sync.ts')).syncPeers(peer.host, proxies),
+        peers: syncPeers(peer.host, proxies),
         local: { ...devices.handlers, ...pairing.handlers },
       }),
   })
   .add('overview', {
     hosted: ['overview'],
-    async create(context, { delivery, p2p, mail, tunnel, networkCheck, computers, devices, sync, profiles, urls }) {
-      return (await import('./overview/feature.ts')).createOverview(context, {
+    create: (context, { delivery, p2p, mail, tunnel, networkCheck, computers, devices, sync, profiles, urls }) =>
+      createOverview(context, {
         handlers: { ...p2p.handlers, ...mail.handlers, ...networkCheck.handlers, ...computers.handlers, ...devices.handlers },
         delivery,
         tunnel,
@@ -295,11 +303,10 @@ export const features = socialFeatures
         lastRequests: (account) =>
           devices.sessions.list(account).flatMap(({ device, used }) => (device ? { device: device.did, time: used } : [])),
         storedName: profiles.directory.storedName,
-      })
-    },
+      }),
   })
 
-export const declarations = [...libraryFeatures.declarations, ...features.declarations]
+const declarations = [...libraryFeatures.declarations, ...features.declarations]
 
 /** The resources and methods that a hosted user may call. */
 export const hostedAccess: ReadonlySet<string> = new Set(declarations.flatMap(({ hosted = [] }) => hosted))

@@ -1,32 +1,43 @@
 /** The first features: the library, and what agents ask of it. `features.ts` has the others. */
 
+import { createBackups } from '../account/backup/handlers.ts'
 import type { Tokens } from '../account/tokens/index.ts'
+import { briefHandlers } from '../assistants/brief/brief.ts'
 import type { Connectors } from '../assistants/connectors/index.ts'
+import { createAssistant } from '../assistants/tools/assistant.ts'
 import type { FeatureHooks } from '../base/feature.ts'
-import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Api } from '../contract/api/index.ts'
 import { ignoreErrors } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { decoded, type Handlers } from '../contract/method.ts'
 import { asOwner } from '../contract/owner-scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
-import { allOutdatedMigration, clineOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
-import {
-  omittedRecordsMigration,
-  reindexMigration,
-  releasedReplayMigration,
-} from '../library/conversations/projection/upgrade.ts'
-import { organizingMigration, totalsMigration } from '../library/conversations/store/tables.ts'
-import { importedSessionsMigration } from '../library/imports/tables.ts'
+import { bulkHandlers } from '../library/bulk/handlers.ts'
+import { createRepair } from '../library/imports/repair.ts'
+import { createInstallations } from '../library/models/installation.ts'
+import { createLibraryOverview } from '../library/overview/overview.ts'
+import { projectHandlers } from '../library/projects/handlers.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
-import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
+import { createScopes } from '../library/projects/scopes.ts'
+import { createSavedSearches } from '../library/saved-searches/saved-searches.ts'
+import { cachedRemoval } from '../library/search/redacted.ts'
+import { createAssistantLimits } from '../library/sessions/assistant-limits.ts'
+import { createSessionFinder } from '../library/sessions/session-source.ts'
+import { createSessions } from '../library/sessions/sessions.ts'
+import { accountListHandlers } from '../operations/admin/account-list.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { LocalModel } from '../ports/local-model.ts'
+import { withWorkConditions } from '../social/search/library-work.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
+import { createImports } from './imports.ts'
 import { internalApi } from './internal-api.ts'
+import { createLibraryFeature } from './library.ts'
+import { createMeaningFeature } from './meaning.ts'
+import { createMemoryFeature } from './memory.ts'
 import type { StageRestore } from './restore/stage-type.ts'
 import type { OpenedStore } from './storage/store.ts'
+import { createUpgradeCopies } from './storage/upgrade-copies.ts'
 import { threadEntry } from './workers/entry.ts'
 
 /** The parts of other features that the library's rarer calls need. */
@@ -57,38 +68,24 @@ export interface LibraryCore {
 
 export const libraryFeatures = featureList<LibraryCore>()
   .add('library', {
-    tables: {
-      19: smallBlobsMigration,
-      22: [reindexMigration, releasedReplayMigration],
-      23: outdatedMigration,
-      24: reindexMigration,
-      26: allOutdatedMigration,
-      27: [reindexMigration, allOutdatedMigration],
-      28: omittedRecordsMigration,
-      29: [reindexMigration, clineOutdatedMigration, totalsMigration],
-      30: organizingMigration,
-    },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
-    create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
+    create: (context, { store, blobs }) => createLibraryFeature(store, blobs, context),
   })
   .add('imports', {
     hosted: ['upload', 'upload-files', 'list', 'get', 'report', 'cancel', 'resume', 'undo', 'events'].map(
       (verb) => `imports.${verb}`,
     ),
-    tables: { 22: importedSessionsMigration },
-    create: async ({ problems }, { store, blobs, library }) =>
-      (await import('./imports.ts')).createImports(store, { blobs, library, problems }),
+    create: ({ problems }, { store, blobs, library }) => createImports(store, { blobs, library, problems }),
   })
   .add('repair', {
-    async create(context, { library: { library } }) {
-      const { hooks, now } = (await import('../library/imports/repair.ts')).createRepair(context, library)
+    create(context, { library: { library } }) {
+      const { hooks, now } = createRepair(context, library)
       return { ...hooks, now }
     },
   })
   .add('backups', {
     hosted: ['backups.get'],
     async create({ blobs, failed, problems, accounts }, { store, library, imports }) {
-      const { createBackups } = await import('../account/backup/handlers.ts')
       const clustered = store.cluster !== undefined
       function onChange(): void {
         for (const { did } of accounts()) problems.changed(did)
@@ -110,19 +107,17 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('upgradeCopies', {
     hosted: ['upgrade-copies.list'],
-    create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
+    create: (context) => createUpgradeCopies(context),
   })
   .add('savedSearches', {
     hosted: ['saved-searches'],
-    async create(context, { store: { generation }, library: { projects, unscoped, handlers } }) {
-      const { createSavedSearches } = await import('../library/saved-searches/saved-searches.ts')
+    create(context, { store: { generation }, library: { projects, unscoped, handlers } }) {
       const deps = { generation, select: unscoped.select, groupsOf: projects.index.groups, snippets: handlers }
       return createSavedSearches(context, deps)
     },
   })
   .add('scopes', {
-    async create({ accountOf }, { store, library: { library, projects, damage }, savedSearches, later }) {
-      const { createScopes } = await import('../library/projects/scopes.ts')
+    create({ accountOf }, { store, library: { library, projects, damage }, savedSearches, later }) {
       const unchecked = createScopes({
         library,
         accountOf,
@@ -153,48 +148,44 @@ export const libraryFeatures = featureList<LibraryCore>()
       'work',
       'blame',
     ].map((verb) => `projects.${verb}`),
-    async create(context, { library: { library, projects }, later }) {
-      const { projectHandlers } = await import('../library/projects/handlers.ts')
-      return {
-        handlers: projectHandlers(context, {
-          ...projects,
-          library,
-          tokensOf: async (call) => decoded(await (await later()).tokens.handlers['tokens.list']({}, call)).items,
-          sharesOf: async (call, conversations) =>
-            decoded(await (await later()).sharing.handlers['shares.of-conversations']({ conversations }, call)).items.map(
-              ({ id, title }) => ({
-                id,
-                title,
-              }),
-            ),
-          isMember: async (account, circle) => Boolean(await (await later()).circles.roster(account, circle)),
-        }),
-      }
-    },
+    create: (context, { library: { library, projects }, later }) => ({
+      handlers: projectHandlers(context, {
+        ...projects,
+        library,
+        tokensOf: async (call) => decoded(await (await later()).tokens.handlers['tokens.list']({}, call)).items,
+        sharesOf: async (call, conversations) =>
+          decoded(await (await later()).sharing.handlers['shares.of-conversations']({ conversations }, call)).items.map(
+            ({ id, title }) => ({
+              id,
+              title,
+            }),
+          ),
+        isMember: async (account, circle) => Boolean(await (await later()).circles.roster(account, circle)),
+      }),
+    }),
   })
   .add('bulk', {
-    async create({ accountOf }, { store: { append }, library: { library, unscoped }, scopes: { scopeOf }, later }) {
-      const { bulkHandlers } = await import('../library/bulk/handlers.ts')
+    create({ accountOf }, { store: { append }, library: { library, unscoped }, scopes: { scopeOf }, later }) {
       const tokensOf = async (account: Did) => (await later()).tokens.list(account)
       return { handlers: bulkHandlers({ library, accountOf, append, select: unscoped.select, scopeOf, tokensOf }) }
     },
   })
   .add('libraryOverview', {
     hosted: ['library.months', 'library.subjects'],
-    create: async (context, { store: { generation }, library: { library, unscoped } }) =>
-      (await import('../library/overview/overview.ts')).createLibraryOverview(context, { library, generation, ...unscoped }),
+    create: (context, { store: { generation }, library: { library, unscoped } }) =>
+      createLibraryOverview(context, { library, generation, ...unscoped }),
   })
   .add('workAhead', {
-    create: async (context, { store: { workPolicy }, imports: { jobs } }) => ({
-      assistants: (await import('../library/sessions/assistant-limits.ts')).createAssistantLimits(context),
+    create: (context, { store: { workPolicy }, imports: { jobs } }) => ({
+      assistants: createAssistantLimits(context),
       isAllowed: (): boolean =>
         workPolicy.allows('maintenance') && context.accounts().every((account) => jobs.counts(account).running === 0),
     }),
   })
   .add('sessions', {
-    async create(context, { library: { library, projects, sweep }, imports: { jobs }, workAhead, scopes: { scopeOf } }) {
-      const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
-      const sessions = (await import('../library/sessions/sessions.ts')).createSessions(context, {
+    create(context, { library: { library, projects, sweep }, imports: { jobs }, workAhead, scopes: { scopeOf } }) {
+      const findSession = createSessionFinder(context, jobs)
+      const sessions = createSessions(context, {
         library,
         findSession,
         readAhead: { mayRun: workAhead.isAllowed, assistants: workAhead.assistants, scopeOf },
@@ -206,12 +197,11 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('memory', {
     hosted: ['status', 'list', 'get', 'notes', 'set-note', 'files'].map((verb) => `memory.${verb}`),
-    create: async (context, { library, scopes: { scopeOf } }) =>
-      (await import('./memory.ts')).createMemoryFeature(context, library, scopeOf),
+    create: (context, { library, scopes: { scopeOf } }) => createMemoryFeature(context, library, scopeOf),
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(
+    create(
       context,
       {
         library: { library, projects, handlers, damage },
@@ -224,7 +214,6 @@ export const libraryFeatures = featureList<LibraryCore>()
         later,
       },
     ) {
-      const { createAssistant } = await import('../assistants/tools/assistant.ts')
       const assistant = createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
@@ -247,33 +236,25 @@ export const libraryFeatures = featureList<LibraryCore>()
     },
   })
   .add('brief', {
-    create: async (_, { assistant }) => ({
-      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
+    create: (_, { assistant }) => ({
+      handlers: briefHandlers(assistant),
     }),
   })
   .add('localModels', {
-    async create({ config }) {
-      const { createInstallations } = await import('../library/models/installation.ts')
-      return createInstallations(config, threadEntry('model-process'))
-    },
+    create: ({ config }) => createInstallations(config, threadEntry('model-process')),
   })
   .add('meaning', {
-    tables: { 24: conversationVectorsMigration },
-    async create(context, { store: { workPolicy }, library, localModels, searchModel }) {
-      const { createMeaningFeature } = await import('./meaning.ts')
-      return createMeaningFeature(context, { model: searchModel ?? localModels.search, library, workPolicy })
-    },
+    create: (context, { store: { workPolicy }, library, localModels, searchModel }) =>
+      createMeaningFeature(context, { model: searchModel ?? localModels.search, library, workPolicy }),
   })
   .add('librarySearch', {
-    async create(_, { library, meaning }) {
-      const { withWorkConditions } = await import('../social/search/library-work.ts')
-      const { cachedRemoval } = await import('../library/search/redacted.ts')
+    create(_, { library, meaning }) {
       const byWords = withWorkConditions(library.handlers, cachedRemoval())
       return { byWords, handlers: { 'search.find': meaning.extend(byWords) } }
     },
   })
   .add('accountList', {
-    create: async (_, { store }) => ({
-      handlers: (await import('../operations/admin/account-list.ts')).accountListHandlers(store),
+    create: (_, { store }) => ({
+      handlers: accountListHandlers(store),
     }),
   })

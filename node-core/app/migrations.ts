@@ -1,6 +1,6 @@
 /**
- * The store schema. Never edit or renumber a released migration. A feature declares new tables in `features.ts`, under the next
- * version, and they stay there after the release. Only the SQL of versions 16 and 17 is listed here.
+ * The store schema. Never edit or renumber a released migration. A feature defines its tables in its own folder, and lists them
+ * here under the unreleased version.
  */
 
 import { formerDevicesMigration } from '../account/identity/former-devices.ts'
@@ -10,24 +10,47 @@ import { acknowledgedMigration } from '../account/sync/acknowledged.ts'
 import { nodesMigration } from '../account/sync/nodes/known-nodes.ts'
 import { tokensMigration } from '../account/tokens/tables.ts'
 import { cacheMigration } from '../base/cache/tables.ts'
+import { smallBlobsMigration } from '../base/files/tables.ts'
 import { problemsMigration } from '../base/problems/tables.ts'
-import { recordsMigration } from '../base/records/tables.ts'
-import { libraryUpgradeMigration } from '../library/conversations/projection/upgrade.ts'
-import { libraryMigration } from '../library/conversations/store/tables.ts'
-import { importsMigration } from '../library/imports/tables.ts'
+import { deletionsMigration, recordsMigration } from '../base/records/tables.ts'
+import { allOutdatedMigration, clineOutdatedMigration, outdatedMigration } from '../library/conversations/projection/outdated.ts'
+import {
+  libraryUpgradeMigration,
+  omittedRecordsMigration,
+  reindexMigration,
+  releasedReplayMigration,
+} from '../library/conversations/projection/upgrade.ts'
+import { libraryMigration, organizingMigration, totalsMigration } from '../library/conversations/store/tables.ts'
+import { importedSessionsMigration, importsMigration } from '../library/imports/tables.ts'
 import { watchingMigration } from '../library/imports/watching/store.ts'
+import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
+import { postIndexMigration } from '../library/search/posts/tables.ts'
 import { searchMigration } from '../library/search/tables.ts'
 import { chunkKeysMigration } from '../log/chunk-place.ts'
 import { damageMigration } from '../log/damage/tables.ts'
 import { awaitedAccountsMigration, keptChangesMigration, logMigration } from '../log/tables.ts'
-import { deliveryMigration } from '../network/delivery/tables.ts'
+import {
+  deliveryMigration,
+  farewellsMigration,
+  lastingMigration,
+  periodKeysMigration,
+  streamsMigration,
+} from '../network/delivery/tables.ts'
+import { pickupMigration } from '../network/pickup/tables.ts'
 import { hostingMigration } from '../operations/hosting/tables.ts'
 import type { Migration } from '../ports/storage.ts'
-import { federationMigration } from '../social/federation/tables.ts'
+import { deletedActorsMigration, federationMigration } from '../social/federation/tables.ts'
+import { outdatedTagsMigration } from '../social/feed/tables.ts'
 import { messagesMigration } from '../social/messages/tables.ts'
 import { handlesMigration } from '../social/people/handles.ts'
-import { declaredFates, type TableFate } from '../util/define-migration.ts'
-import { declarations } from './features.ts'
+import { reconcileMigration, restoredLinksMigration } from '../social/reconcile/tables.ts'
+import {
+  postRowsMigration,
+  postVectorsMigration,
+  socialReindexMigration,
+  socialSearchMigration,
+} from '../social/search/tables.ts'
+import { declaredFates, defineMigration, type MigrationSql, type TableFate } from '../util/define-migration.ts'
 
 const firstTables = [
   logMigration,
@@ -57,27 +80,36 @@ const networkTables = [
 ]
 
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
-const storedValues = {
-  tables: { 23: 'SELECT 1;', 26: 'SELECT 1;', 27: 'SELECT 1;', 28: 'SELECT 1;', 29: 'SELECT 1;', 30: 'SELECT 1;' },
-}
-const log = { tables: { 25: awaitedAccountsMigration, 26: damageMigration, 27: keptChangesMigration } }
-const problems = { tables: { 26: problemsMigration } }
+const storedValues = defineMigration('SELECT 1;', {})
 
-const declared = Map.groupBy(
-  [storedValues, log, problems, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
-  ([version]) => Number(version),
-)
+/**
+ * The SQL that each later version adds, in order of dependency. A nested list is joined without line breaks, which keeps the
+ * released text. A new version needs none.
+ */
+const laterTables: Readonly<Record<number, readonly (MigrationSql | readonly MigrationSql[])[]>> = {
+  18: [streamsMigration, reconcileMigration, socialSearchMigration],
+  19: [smallBlobsMigration],
+  20: [lastingMigration, deletedActorsMigration],
+  21: [pickupMigration],
+  22: [[reindexMigration, releasedReplayMigration], importedSessionsMigration],
+  23: [storedValues, outdatedMigration],
+  24: [reindexMigration, conversationVectorsMigration, postVectorsMigration],
+  25: [awaitedAccountsMigration],
+  26: [storedValues, damageMigration, problemsMigration, allOutdatedMigration, [postIndexMigration, postRowsMigration]],
+  27: [storedValues, keptChangesMigration, [reindexMigration, allOutdatedMigration], farewellsMigration, deletionsMigration],
+  28: [storedValues, omittedRecordsMigration, periodKeysMigration, restoredLinksMigration],
+  29: [storedValues, [reindexMigration, clineOutdatedMigration, totalsMigration], outdatedTagsMigration, socialReindexMigration],
+  30: [storedValues, organizingMigration],
+}
 
 export const migrations: readonly Migration[] = [
   { version: 16, name: 'tables', sql: firstTables.join('\n') },
   { version: 17, name: 'network', sql: networkTables.join('\n') },
-  ...[...declared]
-    .sort(([a], [b]) => a - b)
-    .map(([version, parts]) => ({
-      version,
-      name: 'feature tables',
-      sql: parts.map(([, sql]) => [sql].flat().join('')).join('\n'),
-    })),
+  ...Object.entries(laterTables).map(([version, parts]) => ({
+    version: Number(version),
+    name: 'feature tables',
+    sql: parts.map((sql) => [sql].flat().join('')).join('\n'),
+  })),
 ]
 
 /** The declared effect of a restore on each table. */

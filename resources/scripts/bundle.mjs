@@ -56,29 +56,6 @@ const computedModules = new Map([
 /** @type {import('vite').Plugin} */
 const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }
 
-const featureLists = globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source)
-/**
- * The feature lists import each feature dynamically, so that `app/migrations.ts` loads none from source. In the bundle only the node
- * uses the lists, and it needs every feature. Each dynamic import would be one more file to load, so they become static.
- * @type {import('vite').Plugin}
- */
-const staticFeatures = {
-  name: 'static-features',
-  enforce: 'pre',
-  transform(code, id) {
-    if (!featureLists.includes(id)) return undefined
-    /** @type {string[]} */
-    const imports = []
-    const body = code.replaceAll(/await import\(('[^']+')\)/g, (_, path) => {
-      const name = `importedFeature${imports.length}`
-      imports.push(`import * as ${name} from ${path}`)
-      return name
-    })
-    // The imports go last, which keeps the line numbers.
-    return { code: [body, ...imports].join('\n'), map: null }
-  },
-}
-
 /**
  * MathJax imports a default font of 1 MB, which it ignores when it is given another one.
  * @type {import('vite').Plugin}
@@ -160,7 +137,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineText, staticFeatures, withoutDefaultFont, smallMcpValidator, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
+  plugins: [inlineText, withoutDefaultFont, smallMcpValidator, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
