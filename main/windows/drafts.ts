@@ -22,8 +22,7 @@ export function createDrafts(open: () => boolean): Drafts {
     },
     // Accepted while locked, because the last keystrokes may still be in flight.
     'drafts.keep': ({ place, text }, { sender }) => {
-      const drafts = windows.get(sender) ?? new Map<string, string>()
-      windows.set(sender, drafts)
+      const drafts = windows.getOrInsertComputed(sender, () => new Map())
       drafts.delete(place)
       if (text === '') return
       drafts.set(place, text)

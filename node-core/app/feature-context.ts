@@ -77,8 +77,7 @@ export function createFeatureContext(
     accounts: () => store.keyring.accounts,
     records(did) {
       const { id } = accountOf(did)
-      const records =
-        recordStores.get(id) ??
+      return recordStores.getOrInsertComputed(id, () =>
         createRecords({
           reader,
           append,
@@ -86,9 +85,8 @@ export function createFeatureContext(
           keys: () => keysOf(id),
           self: () => accountOf(did),
           announce: (subjects) => changes.announce(did, subjects),
-        })
-      recordStores.set(id, records)
-      return records
+        }),
+      )
     },
   }
 }

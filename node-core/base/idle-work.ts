@@ -30,8 +30,7 @@ export function createIdleWork(
       const account = context.accounts().find((open) => open.id === id)
       if (!account) return
       if (!mayRun() || foreground.isBusy()) return schedule(id)
-      const work = begun.get(id) ?? { steps: stepsOf(account) }
-      begun.set(id, work)
+      const work = begun.getOrInsertComputed(id, () => ({ steps: stepsOf(account) }))
       const { done } = await inTurn(() => work.steps.next()).catch((error: unknown) => {
         begun.delete(id)
         throw error

@@ -70,9 +70,8 @@ function createScope(deps: SchedulerDeps, errors: string | OnError, signals: Abo
   signal.addEventListener('abort', () => [...tasks.keys()].forEach(cancel))
 
   function taskOf(key: string, work: Work): Task {
-    const task = tasks.get(key) ?? { work, failures: 0, state: 'started', running: undefined, timer: undefined }
+    const task = tasks.getOrInsert(key, { work, failures: 0, state: 'started', running: undefined, timer: undefined })
     task.work = work
-    tasks.set(key, task)
     for (const set of lineage) set.add(task)
     return task
   }

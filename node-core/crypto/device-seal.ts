@@ -14,11 +14,10 @@ export interface DeviceSealer {
 export function createDeviceSealer(purpose: 'mls-session' | 'period-key', random: RandomBytes): DeviceSealer {
   const keys = new WeakMap<KeyObject, Uint8Array>()
   function keyOf(deviceKey: KeyObject): Uint8Array {
-    const key =
-      keys.get(deviceKey) ??
-      new Uint8Array(hkdfSync('sha256', deviceKey.export({ format: 'der', type: 'pkcs8' }), '', `vivim/v1/${purpose}`, 32))
-    keys.set(deviceKey, key)
-    return key
+    return keys.getOrInsertComputed(
+      deviceKey,
+      () => new Uint8Array(hkdfSync('sha256', deviceKey.export({ format: 'der', type: 'pkcs8' }), '', `vivim/v1/${purpose}`, 32)),
+    )
   }
   return {
     seal(deviceKey, place, plain) {

@@ -50,8 +50,7 @@ export function createMetrics() {
       const duration = durations.labels(method)
       const byStatus = new Map<number, Counter.Internal>()
       return (status, seconds) => {
-        const counter = byStatus.get(status) ?? requests.labels(method, String(status))
-        byStatus.set(status, counter)
+        const counter = byStatus.getOrInsertComputed(status, () => requests.labels(method, String(status)))
         counter.inc()
         if (timed) duration.observe(seconds)
       }

@@ -146,7 +146,7 @@ export function advanceChain(
   const part = parts.find((one) => prev && Buffer.compare(heads.get(one)?.id ?? new Uint8Array(), prev) === 0)
   const forks = parts.length > 0 && part === undefined && !refused
   const fresh = chainIdOf(device, forks ? eventIdOf(signed.id) : undefined)
-  if (forks) forked.set(device, [...(forked.get(device) ?? []), fresh])
+  if (forks) forked.getOrInsert(device, []).push(fresh)
   const cause = prev && events.get(hexOf(prev))
   if (cause && !refused) cause.followed = true
   heads.set(part ?? fresh, { seq, id: signed.id, time, grant })

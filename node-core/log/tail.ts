@@ -25,8 +25,7 @@ export function createWakeups(): Wakeups {
           resolve()
           return
         }
-        const all = sleeping.get(account) ?? new Set()
-        sleeping.set(account, all)
+        const all = sleeping.getOrInsertComputed(account, () => new Set())
         const go = (): void => {
           signal.removeEventListener('abort', go)
           all.delete(go)

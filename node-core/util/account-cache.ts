@@ -54,7 +54,7 @@ export function createAccountCache<V>({ clock, bytes, sizeOf }: Options<V>): Acc
       if (!found) return
       const value = found[index] as V
       slots.set(id, { account, loaded, value }, { size: SLOT_BYTES + id.length + sizeOf(value) })
-      if (slots.has(id)) idsOf.set(account, (idsOf.get(account) ?? new Set<string>()).add(id))
+      if (slots.has(id)) idsOf.getOrInsertComputed(account, () => new Set()).add(id)
     })
   }
 

@@ -5,6 +5,5 @@ const parsers = new WeakMap<z.ZodType, z.ZodType>()
 
 /** Gives the same results and errors as `schema`. */
 export function compiled<Schema extends z.ZodType>(schema: Schema): Schema {
-  if (!parsers.has(schema)) parsers.set(schema, z.compile(schema))
-  return parsers.get(schema) as Schema
+  return parsers.getOrInsertComputed(schema, () => z.compile(schema)) as Schema
 }

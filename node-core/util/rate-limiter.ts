@@ -27,8 +27,7 @@ export function createRateLimiter(clock: Pick<Clock, 'now'>, limit: number, wind
       if (isOpen && (windows.size < MAX_OWNERS || windows.has(owner))) break
       windows.delete(name)
     }
-    const window = windows.get(owner) ?? { start: now, counts: new Map<string, number>() }
-    windows.set(owner, window)
+    const window = windows.getOrInsertComputed(owner, () => ({ start: now, counts: new Map<string, number>() }))
     const count = window.counts.get(key) ?? 0
     if (count >= limit || (count === 0 && window.counts.size >= MAX_KEYS_PER_OWNER)) return false
     window.counts.set(key, count + 1)

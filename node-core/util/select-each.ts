@@ -7,9 +7,7 @@ const tables = new Map<number, string>()
 
 function tableOf(size: number): string {
   const rows = (): string => Array.from({ length: size }, (_, n) => `(${n}, ?)`).join(', ')
-  const table = tables.get(size) ?? `(SELECT column1 AS n, column2 AS name FROM (VALUES ${rows()}) given)`
-  tables.set(size, table)
-  return table
+  return tables.getOrInsertComputed(size, () => `(SELECT column1 AS n, column2 AS name FROM (VALUES ${rows()}) given)`)
 }
 
 /**

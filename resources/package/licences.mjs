@@ -15,7 +15,7 @@ export function licenceTexts() {
   // Platform-specific packages may not be installed. They share the licence of the package that loads them.
   for (const { name, path, version, license } of shipped().filter(({ system }) => !system)) {
     const text = licenceOf(path) ?? `${license} (the package includes no licence text)`
-    byText.set(text, [...(byText.get(text) ?? []), `${name} ${version}`])
+    byText.getOrInsert(text, []).push(`${name} ${version}`)
   }
   return [...byText]
     .map(([text, names]) => `${names.join('\n')}\n\n${text.trim()}\n`)

@@ -45,8 +45,7 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
     return new Map(rows.map(({ device, synced }) => [device, { synced, written: undefined, dirty: false }]))
   }
   const of = (account: number): Promise<Map<Did, AckEntry>> => {
-    const known = accounts.get(account) ?? read(account)
-    accounts.set(account, known)
+    const known = accounts.getOrInsertComputed(account, () => read(account))
     known.catch(() => accounts.delete(account))
     return known
   }
@@ -63,8 +62,7 @@ export function createAcknowledged({ reader, clock, write }: AcknowledgedDeps) {
     /** Records that a device is fully synced. Throws read errors but not write errors. */
     async note(account: number, device: Did): Promise<void> {
       const devices = await of(account)
-      const known = devices.get(device) ?? { synced: 0, written: undefined, dirty: false }
-      devices.set(device, known)
+      const known = devices.getOrInsert(device, { synced: 0, written: undefined, dirty: false })
       known.synced = clock.now()
       known.dirty = true
       if (known.written !== undefined && clock.now() - known.written < SAVE_INTERVAL_MS) return

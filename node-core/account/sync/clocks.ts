@@ -45,8 +45,8 @@ export function createClocks({ reader, clock, redate, onAhead }: ClockDeps) {
     async heard(account: number, device: string, { now, newest }: ClockReport): Promise<boolean> {
       if (now === undefined) return false
       const by = clock.now() - now
-      const others = compared.get(account) ?? new Map<string, { by: number; started: number }>()
-      compared.set(account, others.set(device, { by, started: started() }))
+      const others = compared.getOrInsertComputed(account, () => new Map())
+      others.set(device, { by, started: started() })
       // Browser clients have no log, so they omit `newest`.
       if (newest === undefined || clock.now() < EARLIEST_VALID_TIME) return false
       if (by > limits.clockAheadMs) await onAhead(account, now)

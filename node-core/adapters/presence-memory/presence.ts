@@ -25,7 +25,7 @@ export function memoryPresence(clock: Pick<Clock, 'now'>): PresenceStore {
       const now = clock.now()
       if (Math.abs(now - swept) > SWEEP_MS) sweep(now)
       if ((current(scope, key)?.counter ?? -1) >= entry.counter) return false
-      scopes.set(scope, (scopes.get(scope) ?? new Map()).set(key, { entry, expires: now + ttlMs }))
+      scopes.getOrInsertComputed(scope, () => new Map()).set(key, { entry, expires: now + ttlMs })
       return true
     },
     get: async (scope, key) => current(scope, key),

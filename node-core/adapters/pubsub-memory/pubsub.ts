@@ -18,8 +18,8 @@ export function memoryPubSub(onError: (error: unknown) => void): PubSub {
     async subscribe(topic, listener, signal) {
       if (signal.aborted) return
       const subscription = { listener }
-      const subscriptions = topics.get(topic) ?? new Set()
-      topics.set(topic, subscriptions.add(subscription))
+      const subscriptions = topics.getOrInsertComputed(topic, () => new Set())
+      subscriptions.add(subscription)
       const unsubscribe = (): void => {
         subscriptions.delete(subscription)
         if (subscriptions.size === 0) topics.delete(topic)

@@ -31,12 +31,11 @@ export async function openEndpoint({ certificates, proxied, accept }: EndpointOp
   function startTls(socket: Socket, isChallenge: boolean): void {
     const pair = isChallenge ? certificates?.challenge() : certificates?.current()
     if (!pair) return void socket.destroy()
-    const server =
-      servers.get(pair) ??
+    const server = servers.getOrInsertComputed(pair, () =>
       createTlsServer({ ...pair, ...handshake, ALPNProtocols: [isChallenge ? ACME_PROTOCOL : 'http/1.1'] }, (secure) =>
         isChallenge ? secure.on('error', () => {}).end() : serve(secure),
-      ).on('tlsClientError', (_error, secure) => secure.destroy())
-    servers.set(pair, server)
+      ).on('tlsClientError', (_error, secure) => secure.destroy()),
+    )
     server.emit('connection', socket)
   }
 

@@ -56,8 +56,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
   const tasks = store.scheduler.scope('managing open accounts')
 
   function touch(did: Did): Use {
-    const use = uses.get(did) ?? { last: 0, holds: new Set() }
-    uses.set(did, use)
+    const use = uses.getOrInsertComputed(did, () => ({ last: 0, holds: new Set() }))
     use.last = clock.monotonic()
     return use
   }

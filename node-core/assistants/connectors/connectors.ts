@@ -58,8 +58,7 @@ export function createConnectors(
   async function isOn(account: Did): Promise<boolean> {
     const stored = known.get(account) ?? (await switches.get(account, '')) !== undefined
     // The switch may have changed during the read.
-    if (!known.has(account)) known.set(account, stored)
-    return known.get(account) === true
+    return known.getOrInsert(account, stored)
   }
   async function issuerAt(host: string): Promise<string | undefined> {
     const origin = `https://${host}`

@@ -31,8 +31,9 @@ export function createCommits(append: Append): Record<'alone' | 'shared', (write
     shared(writes) {
       // The quota and the disk's reserve treat an append as a whole, so only updates with the same rights share one.
       const kind = `${writes.allowance} ${writes.replaced.length > 0}`
-      const group = groups.get(kind) ?? groupCalls<Writes, unknown>(UPDATES_PER_COMMIT, (all) => commit(all).then(() => all))
-      groups.set(kind, group)
+      const group = groups.getOrInsertComputed(kind, () =>
+        groupCalls<Writes, unknown>(UPDATES_PER_COMMIT, (all) => commit(all).then(() => all)),
+      )
       return group(writes)
     },
   }

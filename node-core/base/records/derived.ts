@@ -87,8 +87,12 @@ export function createDerived(reader: RecordReader): Derived & { outdate(changed
   return {
     derived<T, Fact>(collection: Collection<T>, name: string, derive: Derive<T, Fact>): Promise<readonly Fact[]> {
       const id = `${collection.name}\0${name}`
-      const index = indexes.get(id) ?? { collection: collection.name, rows: new Map(), facts: [], changed: undefined }
-      indexes.set(id, index)
+      const index = indexes.getOrInsertComputed(id, () => ({
+        collection: collection.name,
+        rows: new Map(),
+        facts: [],
+        changed: undefined,
+      }))
       return inTurn(id, async () => {
         await update(index, collection, derive)
         return index.facts as readonly Fact[]

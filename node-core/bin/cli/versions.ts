@@ -17,7 +17,7 @@ export async function loadEdits(
 ): Promise<ApplyEdits> {
   const { items } = await collectPages(Number.POSITIVE_INFINITY, (page) => node.call('notes.list', { target, ...page }, signal))
   const edits = new Map<string | null, Note[]>()
-  for (const note of items) if (note.edits) edits.set(note.target, [...(edits.get(note.target) ?? []), note])
+  for (const note of items) if (note.edits) edits.getOrInsert(note.target, []).push(note)
   return (unit) => {
     const version = versionOf(unit.text, edits.get(unit.id) ?? [])
     if (!version) return { unit, edited: false }

@@ -103,11 +103,8 @@ const encodingCache = {
   cbor: new WeakMap<object, Map<string, string | Uint8Array>>(),
 }
 function encodeOnce(encoding: Encoding, type: string, payload: object): string | Uint8Array {
-  const byType = encodingCache[encoding].get(payload) ?? new Map<string, string | Uint8Array>()
-  encodingCache[encoding].set(payload, byType)
-  const bytes = byType.get(type) ?? encoded(encoding, { type, payload })
-  byType.set(type, bytes)
-  return bytes
+  const byType = encodingCache[encoding].getOrInsertComputed(payload, () => new Map())
+  return byType.getOrInsertComputed(type, () => encoded(encoding, { type, payload }))
 }
 
 const eventCache = { json: new WeakMap<TopicEvent, Uint8Array>(), cbor: new WeakMap<TopicEvent, Uint8Array>() }

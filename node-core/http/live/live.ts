@@ -79,8 +79,8 @@ export function createLive({ channels, dispatch, sessions, check, stopping, afte
 
   /** Counts the connection, and closes it when its session ends. */
   function admit(connection: Connection, session: SessionId, ended: AbortSignal, heartbeat?: () => void): void {
-    const connections = bySession.get(session) ?? new Map()
-    bySession.set(session, connections.set(connection, heartbeat))
+    const connections = bySession.getOrInsertComputed(session, () => new Map())
+    connections.set(connection, heartbeat)
     count++
     cancelTimer ??= after(liveHeartbeat, beat)
     const expire = (): void => connection.end(new VivimError('session-expired'))

@@ -28,8 +28,7 @@ export function createUploadLimits(clock: Pick<Clock, 'now'>): (token: string, s
   return (token, size = 0) => {
     const now = clock.now()
     for (const [id, { since, active }] of used) if (active === 0 && Math.abs(now - since) >= DAY) used.delete(id)
-    const use = used.get(token) ?? { since: now, bytes: 0, active: 0 }
-    used.set(token, use)
+    const use = used.getOrInsert(token, { since: now, bytes: 0, active: 0 })
     if (Math.abs(now - use.since) >= DAY) Object.assign(use, { since: now, bytes: 0 })
     assertFits(size)
     if (use.active >= uploadLimits.atOnce) throw tooMany(`${uploadLimits.atOnce} files at once`, MINUTE)

@@ -92,7 +92,5 @@ function openEndpoint(notes: LiveNotes, link: LiveLink, limited: ScopedCall | un
 /** All connections share one message object, so it is encoded only once. */
 const known = new WeakMap<RoomMessage, object>()
 function withNoteId(note: NoteId, letter: RoomMessage): object {
-  const one = known.get(letter) ?? { note, ...letter }
-  known.set(letter, one)
-  return one
+  return known.getOrInsertComputed(letter, () => ({ note, ...letter }))
 }

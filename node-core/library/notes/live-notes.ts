@@ -105,11 +105,7 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
   async function enter(account: AccountRef, note: NoteId, join: (room: Room) => AsyncQueue<RoomMessage>) {
     const key = keyOf(account, note)
     for (;;) {
-      let opening = rooms.get(key)
-      if (!opening) {
-        opening = open(account, note)
-        rooms.set(key, opening)
-      }
+      const opening = rooms.getOrInsertComputed(key, () => open(account, note))
       try {
         const held = await opening
         // Pick up events appended while the room was opening.

@@ -45,8 +45,7 @@ export async function countMonths(reader: Reader, account: number, timeZone: str
       const time = await numberOf(selectNext, source, from)
       if (!time || time >= LATEST) break
       const month = monthAt(time)
-      const end = ends.get(month) ?? endOf(month, monthAt)
-      ends.set(month, end)
+      const end = ends.getOrInsertComputed(month, () => endOf(month, monthAt))
       from = Math.max(time + 1, end)
       items.push({ month, source: sources[source] ?? 'vivim', count: (await numberOf(selectCount, source, time, from)) ?? 0 })
     }

@@ -106,9 +106,7 @@ export function group(input: GroupInput): Groups {
   const ids = new Map<string, string>()
   function idOf(...key: string[]): string {
     const seed = JSON.stringify(key)
-    const id = ids.get(seed) ?? projectIdFor(account, key)
-    ids.set(seed, id)
-    return id
+    return ids.getOrInsertComputed(seed, () => projectIdFor(account, key))
   }
   const targets = mergeTargets(settings)
   const merged = Map.groupBy(targets.keys(), (id) => targets.get(id))
@@ -220,8 +218,7 @@ export function group(input: GroupInput): Groups {
   for (const [local, origin] of origins) {
     const own = repositories.get(origin.conversation)
     const key = own ? origin.conversation : (origin.folder ?? `${origin.source}\0${origin.id}\0${origin.name}`)
-    const home = homes.get(key) ?? place(origin, own)
-    homes.set(key, home)
+    const home = homes.getOrInsertComputed(key, () => place(origin, own))
     homeOf.set(local, home)
   }
   const hidden = new Set<number>()

@@ -21,8 +21,7 @@ export function homesOf({ origins, repositories, folders }: GroupInput): Homes {
   const known = new Map<string, string | undefined>()
   function homeOf(folder: string): string | undefined {
     const isHome = (path: string): boolean => own.includes(path) || isHomeFolder(path) || parents.includes(posix.dirname(path))
-    if (!known.has(folder)) known.set(folder, withParents(folder).find(isHome))
-    return known.get(folder)
+    return known.getOrInsertComputed(folder, () => withParents(folder).find(isHome))
   }
   const seen = [...origins.values(), ...repositories.values()].flatMap(({ folder }) => homeOf(folder ?? '') ?? [])
   const plain = [...repositories.keys()].flatMap((folder) => homeOf(folder) ?? [])

@@ -32,7 +32,7 @@ function byHashAndName({ origins, links, repositories }: GroupInput, homes: Home
   ])
   const found = new Map<string, string[]>()
   for (const folder of new Set([...known].flatMap((one) => [one, ...homes.pathsOf(one)])))
-    for (const key of [...hashesOf(folder), flattened(folder)]) if (!found.get(key)?.push(folder)) found.set(key, [folder])
+    for (const key of [...hashesOf(folder), flattened(folder)]) found.getOrInsert(key, []).push(folder)
   return found
 }
 

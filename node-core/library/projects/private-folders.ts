@@ -118,7 +118,6 @@ export function matchPrivateFolders(places: Places): (folder: string, own?: Repo
   const known = new Map<string, Match | undefined>()
   return (folder, own) => {
     if (own) return match(folder, own)
-    if (!known.has(folder)) known.set(folder, match(folder, repositoryOf(folder)))
-    return known.get(folder)
+    return known.getOrInsertComputed(folder, () => match(folder, repositoryOf(folder)))
   }
 }

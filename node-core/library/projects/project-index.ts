@@ -285,8 +285,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
 
   const groups: ProjectIndex['groups'] = (account) =>
     inTurn(account, async () => {
-      const state = states.get(account) ?? emptyState()
-      states.set(account, state)
+      const state = states.getOrInsertComputed(account, emptyState)
       try {
         return await refresh(deps.accountAt(account), state)
       } catch (error) {

@@ -175,8 +175,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const thing = thingOf(span, original)
     const key = `${span.kind} ${thing}`
     let entry = lists[list].get(key)
-    const id = ids.get(key) ?? chosenId(span, thing, options)
-    ids.set(key, id)
+    const id = ids.getOrInsertComputed(key, () => chosenId(span, thing, options))
     // A find that the user decided on stays listed when others have filled the list.
     if (!entry && (lists[list].size < listedFinds[list] || options.accept?.includes(id) || options.keep?.includes(id))) {
       const isAccepted = !!options.accept?.includes(id)

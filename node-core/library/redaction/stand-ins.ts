@@ -24,14 +24,12 @@ function wordsWithin(text: string): (name: string) => string {
   const known = new Map<string, string>()
   return (name) => {
     folded ??= fold(text)
-    const within =
-      known.get(name) ??
+    return known.getOrInsertComputed(name, () =>
       name
         .split(' ')
         .filter((word) => folded?.includes(fold(word)))
-        .join(' ')
-    known.set(name, within)
-    return within
+        .join(' '),
+    )
   }
 }
 
@@ -42,8 +40,7 @@ export function createStandIns(earlier: readonly RememberedName[], sent?: string
   const names = new Map<string, RememberedName>()
 
   function numberOf(kind: string, spellings: readonly string[], given?: number): number {
-    const series: Series = allSeries.get(kind) ?? { numbers: new Map(), used: new Set(), next: 1 }
-    allSeries.set(kind, series)
+    const series = allSeries.getOrInsertComputed(kind, () => ({ numbers: new Map(), used: new Set(), next: 1 }))
     while (series.used.has(series.next)) series.next++
     const keys = spellings.map((spelling) => spelling.toLowerCase())
     const number = given ?? keys.map((key) => series.numbers.get(key)).find(Boolean) ?? series.next

@@ -23,9 +23,7 @@ export function createSearchIndexes(reader: Reader, sealerOf: (account: number) 
   }
   return {
     of(account) {
-      const known = indexes.get(account) ?? searchIndex({ reader, sealer: sealerOf(account), account, cache })
-      indexes.set(account, known)
-      return known
+      return indexes.getOrInsertComputed(account, () => searchIndex({ reader, sealer: sealerOf(account), account, cache }))
     },
     forget: (account) => void indexes.delete(account),
     release,

@@ -113,7 +113,7 @@ export function createBlame(library: Library, { path, text, before, after }: Bla
         }
         const { session, turn, edit } = verdict.source
         const { id: conversation, head, source } = sessions.get(session) as VisibleConversation
-        const item = items.get(turn.unit) ?? {
+        const item = items.getOrInsert(turn.unit, {
           conversation,
           title: head.title,
           source,
@@ -126,9 +126,8 @@ export function createBlame(library: Library, { path, text, before, after }: Bla
           path: verdict.path,
           lines: [],
           link: `vivim://open/${conversation}/${edit.unit}`,
-        }
+        })
         item.lines.push(at + 1)
-        items.set(turn.unit, item)
       }
       return { items: [...items.values()].sort((a, b) => b.lines.length - a.lines.length), ...rest }
     },

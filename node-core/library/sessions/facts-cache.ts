@@ -118,7 +118,7 @@ export function createFactsCache(
     if (await hasDamage(context.reader, account.id, name)) return
     const row = { id, version, revision: FACTS_REVISION, ...(held && { held }) }
     await Promise.all(parts.map((part) => made[part] && cache.put(account.did, keyOf(id, part), { ...row, [part]: made[part] })))
-    if (held) extents.set(account.id, (extents.get(account.id) ?? new Map()).set(stampOf({ id, version }), { id, held }))
+    if (held) extents.getOrInsertComputed(account.id, () => new Map()).set(stampOf({ id, version }), { id, held })
     // It may have been deleted while it was read.
     const sql = 'SELECT id FROM conversation WHERE account = ? AND id = ? AND version = ? AND state = ?'
     if (!(await context.reader.get(sql, [account.id, id, version, states.shown]))) sweep(account)

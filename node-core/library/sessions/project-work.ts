@@ -22,8 +22,7 @@ export function mostChangedFiles(sessions: readonly SessionFacts[], folders: rea
     for (const { path: given, added, removed, unit, time } of changed) {
       const path = pathInProject(given, folder, roots)
       if (!path) continue
-      const file = files.get(path) ?? { path, added: 0, removed: 0, sessions: 0, latest: [] }
-      files.set(path, file)
+      const file = files.getOrInsert(path, { path, added: 0, removed: 0, sessions: 0, latest: [] })
       file.added += added
       file.removed += removed
       if (file.last === conversation) continue

@@ -95,16 +95,14 @@ export function createUsageReader(
   function note(model: string | undefined, identity: unknown[], counts: Counts): void {
     if (counts.every((count) => count === 0)) return
     const name = model?.slice(0, MAX_MODEL_LENGTH) ?? null
-    const rows = usage.get(name) ?? []
+    const rows = usage.getOrInsert(name, [])
     rows.push(hash('sha256', JSON.stringify([source, ...identity]), 'buffer').readUIntBE(0, 6), ...counts)
-    usage.set(name, rows)
   }
 
   /** Codex reports running totals, and repeats its last report whenever the rate limits change. */
   function addCodex({ id, model, extra }: Message): void {
     const name = id.slice(0, id.lastIndexOf('/') + 1)
-    const thread = threads.get(name) ?? { totals: [0, 0, 0, 0], model }
-    threads.set(name, thread)
+    const thread = threads.getOrInsert(name, { totals: [0, 0, 0, 0], model })
     thread.model = model ?? thread.model
     for (const line of listAt(extra, 'lines')) {
       if (valueAt(line, 'payload', 'type') !== 'token_count') continue
@@ -146,8 +144,10 @@ export function createUsageReader(
 export function tokensOf(all: readonly Usage[]): ModelTokens[] {
   const sums = new Map<string | null, { tokens: ModelTokens; seen: Map<number | undefined, number[]> }>()
   for (const [model, rows] of all.flatMap((usage) => [...usage])) {
-    const sum = sums.get(model) ?? { tokens: { model, input: 0, output: 0, cacheRead: 0, cacheWrite: 0 }, seen: new Map() }
-    sums.set(model, sum)
+    const sum = sums.getOrInsertComputed(model, () => ({
+      tokens: { model, input: 0, output: 0, cacheRead: 0, cacheWrite: 0 },
+      seen: new Map(),
+    }))
     for (let at = 0; at < rows.length; at += ROW) {
       const before = sum.seen.get(rows[at])
       const counts = tokenKinds.map((kind, n) => {

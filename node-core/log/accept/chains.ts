@@ -73,7 +73,7 @@ export async function loadChains(
     const chain = segmentId(device)
     devices.set(chain, device)
     position = Math.max(position, device.position)
-    if (part.length > 0) chains.forked.set(did, [...(chains.forked.get(did) ?? []), chain])
+    if (part.length > 0) chains.forked.getOrInsert(did, []).push(chain)
     // A fork at sequence number 1 leaves an empty initial segment.
     if (seq === 0) continue
     chains.heads.set(chain, { seq, id: head, time, grant: authority.grants.get(did), closed: parents.has(id) })

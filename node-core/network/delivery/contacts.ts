@@ -145,8 +145,7 @@ export function createContacts(
 
   /** Saves cards in the background. A change of multiaddrs alone is not worth a log event. */
   function save(account: Did, people: readonly ActorId[]): void {
-    const waiting = unsaved.get(account) ?? new Set()
-    unsaved.set(account, waiting)
+    const waiting = unsaved.getOrInsertComputed(account, () => new Set())
     for (const who of people) if (isDid(who) && who !== account) waiting.add(who)
     if (waiting.size === 0) return
     tasks.run(`contacts ${account}`, async () => {

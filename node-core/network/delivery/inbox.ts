@@ -316,7 +316,7 @@ export function createInbox(
       if (kind.audience === control.members && kind.allowance !== 'protective') unseenTypes.add(kind.type)
       const listener = (message: Incoming<unknown>): Promise<void> =>
         withAllowance(kind.allowance ?? 'incoming', () => handler(validated(kind, message)))
-      handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), listener])
+      handlers.getOrInsert(kind.type, []).push(listener)
     },
     storableKind: (type) => storable.get(type),
     answer(kind, handler, ...[replyGate]) {

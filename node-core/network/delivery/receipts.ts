@@ -55,8 +55,7 @@ export function createReceipts(
 
   return (account: Did, to: Did, one: Result, isUnseen = false): void => {
     if (waiting.size >= MAX_WAITING_SENDERS) return
-    const results = waiting.get(account + to) ?? []
-    waiting.set(account + to, results)
+    const results = waiting.getOrInsert(account + to, [])
     if (!isUnseen) watched.add(account + to)
     if (results.push(one) === 1) plan(account, to, 1, 1)
   }

@@ -190,8 +190,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     const sessions = deps.links().flatMap((link) => {
       const inbox = link.inbox()
       if (!inbox) return []
-      const listing: Listing = listings.get(inbox) ?? { lastUid: 0, waiting: new Map<number, Waiting>() }
-      listings.set(inbox, listing)
+      const listing = listings.getOrInsertComputed(inbox, () => ({ lastUid: 0, waiting: new Map() }))
       return [{ inbox, listing, done: [] as number[] }]
     })
     const more = await Promise.all(

@@ -167,11 +167,10 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
     for (const [address, link] of links)
       if (!mailboxes.some((one) => one.address === address) && links.delete(address)) void link.stop()
     for (const mailbox of mailboxes) {
-      const link =
-        links.get(mailbox.address) ??
-        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail, onChange })
+      const link = links.getOrInsertComputed(mailbox.address, () =>
+        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail, onChange }),
+      )
       link.mailbox = mailbox
-      links.set(mailbox.address, link)
     }
   }
   const provision = createProvision(context, {

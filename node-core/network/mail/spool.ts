@@ -96,9 +96,7 @@ export async function openSpool(
   let lastUpload = -Infinity
 
   function batchFor(to: Mailboxes): Batch {
-    const batch = batches.get(nameOf(to)) ?? { to, entries: [], mails: 0, gap: 0, quietAt: 0, dueAt: 0 }
-    batches.set(nameOf(to), batch)
-    return batch
+    return batches.getOrInsert(nameOf(to), { to, entries: [], mails: 0, gap: 0, quietAt: 0, dueAt: 0 })
   }
   function note({ key, to, item, time, rank = RANK.words }: Spooled, counts?: string): void {
     batchFor(to).entries.push({ key, size: item.bytes.length, time, rank, counts })

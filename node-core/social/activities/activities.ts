@@ -118,8 +118,9 @@ export function createActivities(
   }
 
   function read(account: Did, { reads }: Watch, after: number): Promise<Page> {
-    const page = reads.get(after) ?? readPage(account, after).finally(() => reads.get(after) === page && reads.delete(after))
-    reads.set(after, page)
+    const page = reads.getOrInsertComputed(after, () =>
+      readPage(account, after).finally(() => reads.get(after) === page && reads.delete(after)),
+    )
     return page
   }
 

@@ -75,8 +75,7 @@ export function openMailbox(
   }
 
   async function collect(inbox: MailInbox): Promise<void> {
-    const listing = listings.get(inbox) ?? { lastUid: 0, waiting: [] }
-    listings.set(inbox, listing)
+    const listing = listings.getOrInsert(inbox, { lastUid: 0, waiting: [] })
     const found = await inbox.list(listing.lastUid, MAILS_PER_ROUND)
     const uids = found.map(({ uid }) => uid)
     const headers = uids.length > 0 ? await inbox.headers(uids, ['from']) : undefined

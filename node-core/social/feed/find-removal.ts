@@ -10,8 +10,7 @@ const indexes = new WeakMap<Removals, Map<string, Removal[]>>()
 /** Those that are waiting or confirmed, in any circle. */
 async function removalsOf({ circles }: Pick<FeedDeps, 'circles'>, account: Did, id: string): Promise<Removal[]> {
   const all = await circles.removals(account)
-  const index = indexes.get(all) ?? Map.groupBy(all.values(), (removal) => removal.id)
-  indexes.set(all, index)
+  const index = indexes.getOrInsertComputed(all, () => Map.groupBy(all.values(), (removal) => removal.id))
   return index.get(id)?.filter(({ state }) => state !== 'refused') ?? []
 }
 

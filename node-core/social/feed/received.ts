@@ -49,10 +49,9 @@ export function receivedHandlers(
       for (const post of await records(account).derived(loggedPosts, 'sizes', ({ value }) => sizeOf(account, value.post))) {
         signal.throwIfAborted()
         if (post.blob && kept.has(post.blob)) post.packageBytes ??= await blobs.size(account, post.blob)
-        const sum = byCircle.get(post.circle?.id) ?? { circle: post.circle, posts: 0, bytes: 0 }
+        const sum = byCircle.getOrInsert(post.circle?.id, { circle: post.circle, posts: 0, bytes: 0 })
         sum.posts++
         sum.bytes += post.bytes + (post.packageBytes ?? 0)
-        byCircle.set(post.circle?.id, sum)
       }
       return { items: [...byCircle.values()].sort((a, b) => b.bytes - a.bytes), next: null }
     },

@@ -128,8 +128,7 @@ export function applyRemovals(
 
   const apply = (account: Did): Promise<void> =>
     exclusive(account, async () => {
-      const done = applied.get(account) ?? new Map<string, string>()
-      applied.set(account, done)
+      const done = applied.getOrInsertComputed(account, () => new Map())
       for (const [key, removal] of await circles.removals(account)) {
         const mark = `${removal.state} ${removal.by} ${removal.request?.time}`
         if (done.get(key) === mark) continue

@@ -201,8 +201,7 @@ export function acceptInvites(
 
   function attempt(account: Did, inviter: Did, entry: Accepted): Promise<void> {
     const key = `${account} ${entry.link}`
-    const state = attempts.get(key) ?? { failures: 0, next: 0 }
-    attempts.set(key, state)
+    const state = attempts.getOrInsert(key, { failures: 0, next: 0 })
     async function run(): Promise<void> {
       const gap = MAIL_AGAIN_MS[clock.now() - entry.created > LATEST_ANSWER_MS ? 'silent' : 'usual']
       const byMail = (): Promise<void> => requestByMail(account, inviter, gap)

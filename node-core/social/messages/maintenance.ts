@@ -160,8 +160,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     },
     /** Advances a chat at `at`, or shortly if that has passed. */
     schedule(account: Did, chat: string, at: number): void {
-      const planned = timers.get(account) ?? new Map<string, number>()
-      timers.set(account, planned.set(chat, Math.min(at, planned.get(chat) ?? at)))
+      const planned = timers.getOrInsertComputed(account, () => new Map())
+      planned.set(chat, Math.min(at, planned.get(chat) ?? at))
       void task.openAccount?.(accountOf(account))
     },
   }

@@ -164,7 +164,7 @@ export function createPresence(
     if (!online || status === 'invisible') return viewers
     for (const { id, members } of audience)
       for (const member of (await delivery.sendGate.isHeld(account, id)) ? [] : members.keys())
-        if (isDid(member) && member !== account) viewers.set(member, [...(viewers.get(member) ?? []), id])
+        if (isDid(member) && member !== account) viewers.getOrInsert(member, []).push(id)
     return viewers
   }
 
@@ -232,7 +232,7 @@ export function createPresence(
       const audience = await rostersOf(account, chosen.circles)
       const ids = (await viewersOf(account, ownView(account, own, chosen, audience), audience)).get(from)
       if (!ids) return null
-      informed.set(account, (informed.get(account) ?? new Map()).set(from, ids))
+      informed.getOrInsertComputed(account, () => new Map()).set(from, ids)
       return { counter: own.counter, status: own.status, device: own.device, circles: ids }
     })
   })

@@ -77,9 +77,7 @@ export function createAsking(context: ContextWith<'clock' | 'problems' | 'record
 
   function questions(account: Did): Promise<Map<Did, Question>> {
     const load = async () => new Map((await stored.list(account, { limit: limits.items })).items.map((one) => [one.peer, one]))
-    const all = loaded.get(account) ?? load()
-    loaded.set(account, all)
-    return all
+    return loaded.getOrInsertComputed(account, load)
   }
   /** A full disk must not keep the account from fetching a revocation. */
   const save = (account: Did, question: Question, changes: Partial<Question>): Promise<void> =>

@@ -21,8 +21,7 @@ const vocabularies = new WeakMap<object, { words: Set<string>; terms: string }>(
 export const vocabularyOf = (group: object): string => vocabularies.get(group)?.terms ?? ''
 
 function addToVocabulary(group: object, { terms }: Head): void {
-  const vocabulary = vocabularies.get(group) ?? { words: new Set(['']), terms: ' ' }
-  vocabularies.set(group, vocabulary)
+  const vocabulary = vocabularies.getOrInsertComputed(group, () => ({ words: new Set(['']), terms: ' ' }))
   for (const word of terms.split(' ')) {
     if (vocabulary.words.has(word)) continue
     vocabulary.words.add(word)

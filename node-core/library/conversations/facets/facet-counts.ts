@@ -57,9 +57,8 @@ function foldedCounts(tags: ReadonlyMap<string, NumberSet>, shown: NumberSet): {
   const spelled = ordered([...tags].map(([value, set]) => ({ value, count: set.countIn(shown) })))
   const together = new Map<string, { value: string; all: NumberSet }>()
   for (const { value } of spelled) {
-    const known = together.get(foldedTag(value)) ?? { value, all: new NumberSet() }
+    const known = together.getOrInsertComputed(foldedTag(value), () => ({ value, all: new NumberSet() }))
     known.all.addAll(tags.get(value) ?? new NumberSet())
-    together.set(foldedTag(value), known)
   }
   return [...together.values()].map(({ value, all }) => ({ value, count: all.countIn(shown) }))
 }

@@ -94,9 +94,8 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: Gro
         if (names.hasOrigins) index.withOrigins.add(row.conversation)
         for (const kind of facetKinds)
           for (const name of names[kind]) {
-            const set = index.names[kind].get(name) ?? new NumberSet()
+            const set = index.names[kind].getOrInsertComputed(name, () => new NumberSet())
             set.add(row.conversation)
-            index.names[kind].set(name, set)
           }
       }
       index.changed = row.changed

@@ -31,8 +31,7 @@ export function createQuestionCounts(reader: Reader, keysOf: KeysOf): QuestionCo
   return {
     asking: (account, least = 0, most = Number.POSITIVE_INFINITY) =>
       inTurn(account, async () => {
-        const state = known.get(account) ?? { version: -1, counts: new Map<number, number>() }
-        known.set(account, state)
+        const state = known.getOrInsertComputed(account, () => ({ version: -1, counts: new Map<number, number>() }))
         const changed = await reader.all<{ id: number; version: number }>(selectChanged, [account, state.version])
         await mapInSteps(changed, ROWS_PER_STEP, async (some) => {
           const locals = some.map(({ id }) => id)

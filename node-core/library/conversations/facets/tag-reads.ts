@@ -63,7 +63,7 @@ export async function tagsOfMany(
   )
   for (const row of rows) {
     const { target, tag, conversation } = open(library, account, row)
-    if (!target.message) found.set(conversation, [...(found.get(conversation) ?? []), tag])
+    if (!target.message) found.getOrInsert(conversation, []).push(tag)
   }
   return found
 }

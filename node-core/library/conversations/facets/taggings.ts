@@ -33,8 +33,7 @@ const MAX_CACHED_TAGS = 20_000
 
 /** Like {@link openTagging}, but returns only the tag. Cached by ciphertext prefix, which is unique. */
 export function tagOf(account: number, keys: AccountKeys, tagging: SealedTagging): string {
-  const known = tagCache.get(keys) ?? new Map<string, string>()
-  tagCache.set(keys, known)
+  const known = tagCache.getOrInsertComputed(keys, () => new Map())
   const { sealed } = tagging
   const key = Buffer.from(sealed.buffer, sealed.byteOffset, Math.min(16, sealed.length)).toString('latin1')
   const before = known.get(key)

@@ -38,8 +38,7 @@ export function citationsOf(text: string, raw: readonly Json[] | undefined): Cit
     // A trailing source list repeats the inline citations.
     if (seen.has(same) || (one.end === undefined && numbers.has(source))) continue
     seen.add(same)
-    const number = numbers.get(source) ?? numbers.size + 1
-    numbers.set(source, number)
+    const number = numbers.getOrInsert(source, numbers.size + 1)
     citations.push({ number, ...one })
   }
   return citations

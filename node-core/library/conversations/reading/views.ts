@@ -165,8 +165,7 @@ const knownCitations = new WeakMap<Part, Citation[]>()
 /** The citations of a text that fall into one of its units. */
 function citationsIn(part: Part | undefined, { start, end }: Unit): Pick<UnitView, 'citations'> {
   if ((part?.type !== 'text' && part?.type !== 'artifact') || !part.citations?.length) return {}
-  const all = knownCitations.get(part) ?? citationsOf(part.text, part.citations)
-  knownCitations.set(part, all)
+  const all = knownCitations.getOrInsertComputed(part, () => citationsOf(part.text, part.citations))
   const last = end === part.text.length
   const citations = all.flatMap((one) => {
     if (one.start === undefined || one.end === undefined) return last ? [one] : []

@@ -65,8 +65,7 @@ const NAMES = 10_000
 
 /** Keyed hash of a conversation's id. */
 export function conversationHash(keys: AccountKeys, id: Uint8Array): Uint8Array {
-  const known = names.get(keys) ?? new Map<string, Uint8Array>()
-  names.set(keys, known)
+  const known = names.getOrInsertComputed(keys, () => new Map())
   const key = Buffer.from(id.buffer, id.byteOffset, id.length).toString('latin1')
   const before = known.get(key)
   if (before) return before

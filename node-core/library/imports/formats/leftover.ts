@@ -78,9 +78,8 @@ export function keepLeftovers(
   // Use a Map because untrusted paths could collide with `Object.prototype` keys.
   const left = new Map<string, Fields>()
   const keep = (path: string, field: string, value: Json) => {
-    const kept = left.get(path) ?? {}
+    const kept = left.getOrInsert(path, {})
     kept[field] = value
-    left.set(path, kept)
   }
   const waiting: { path: string; key: string; value: Json }[] = []
   const enter = (path: string, field: string, value: Json, around: string) => {

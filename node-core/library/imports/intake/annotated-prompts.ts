@@ -40,8 +40,7 @@ async function annotatedMessages({ account, reader, keys }: PromptKeeperDeps, lo
   ]
   const units = new Map<string, number[]>()
   for (const { target } of annotations)
-    if (target?.message && target.unit !== undefined)
-      units.set(hexOf(target.message), [...(units.get(hexOf(target.message)) ?? []), target.unit])
+    if (target?.message && target.unit !== undefined) units.getOrInsert(hexOf(target.message), []).push(target.unit)
   return units
 }
 
@@ -68,7 +67,7 @@ export function createPromptKeeper(deps: PromptKeeperDeps): (conversation: Conve
     const row = await findRow(reader, account.id, conversationHash(keys, id))
     if (!row || !(annotated.has(row.id) || named.length > 0)) return
     const marked = await annotatedMessages(deps, row.id)
-    for (const { message, unit } of named) marked.set(message, [...(marked.get(message) ?? []), unit])
+    for (const { message, unit } of named) marked.getOrInsert(message, []).push(unit)
     if (marked.size === 0) return
     const stored = new Map<string, Message>()
     for (const { value } of await visibleContributions(reader, account.id, keys, row.id))

@@ -35,8 +35,7 @@ const selectThreads = `SELECT ${rowColumns} FROM conversation WHERE account = ? 
 export function createThreadLookup(parts: ThreadLookupDeps): Intake['holding'] {
   const indexes = new Map<Source, Promise<ReadonlyMap<string, number[]>>>()
   return async (source, messages, uploader) => {
-    const index = indexes.get(source) ?? indexOf(parts, source)
-    indexes.set(source, index)
+    const index = indexes.getOrInsertComputed(source, () => indexOf(parts, source))
     const known = await index
     const found = new Set(messages.flatMap((id) => known.get(messageKeyFor(id)) ?? []))
     const threads: ExistingThread[] = []

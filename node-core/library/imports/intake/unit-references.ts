@@ -36,9 +36,8 @@ export async function unitReferences({ account, reader, keys }: AnnotationDeps):
   const found = new Map<string, UnitReference[]>()
   for (const id of named.filter((one) => unitPattern.test(one))) {
     const [conversation = '', message = '', unit] = id.split('-')
-    const own = found.get(conversation) ?? []
+    const own = found.getOrInsert(conversation, [])
     own.push({ message: hexOf(fromBase32(message)), unit: Number(unit) })
-    found.set(conversation, own)
   }
   return found
 }

@@ -122,8 +122,7 @@ function snapshotOf(database: Database.Database, file: ExportFile): Snapshot {
   const statements = new Map<string, Database.Statement<unknown[], Row>>()
   const all: Snapshot['all'] = (sql, ...parameters) => {
     try {
-      const statement = statements.get(sql) ?? database.prepare<unknown[], Row>(sql)
-      statements.set(sql, statement)
+      const statement = statements.getOrInsertComputed(sql, () => database.prepare<unknown[], Row>(sql))
       return statement.all(...parameters)
     } catch (error) {
       throw toImportError(file, error)

@@ -44,8 +44,7 @@ function resultFinder(messages: readonly Message[]): (call: Call, message: Messa
     return pairs
   }
   return (call, message) => {
-    const pairs = paired.get(message) ?? pair(message)
-    paired.set(message, pairs)
+    const pairs = paired.getOrInsertComputed(message, () => pair(message))
     return pairs.get(call) ?? (call.id ? byId.get(call.id) : undefined)
   }
 }

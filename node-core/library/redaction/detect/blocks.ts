@@ -71,8 +71,7 @@ export function createScanner(reading: Reading, settings: string, earlier?: Scan
     const changes = starts.slice(from, to).map((at) => Math.max(0, at - start))
     const about = [settings, block.start - start, block.end - start, changes, speakers.slice(from, to)]
     const key = hash('sha256', `${about.join()}\0${text.slice(start, end)}`, 'base64')
-    const finds = scans.get(key) ?? { ...earlier?.get(key) }
-    scans.set(key, finds)
+    const finds = scans.getOrInsertComputed(key, () => ({ ...earlier?.get(key) }))
     return { ...block, finds }
   })
   const blockStarts = blocks.map(({ start }) => start)

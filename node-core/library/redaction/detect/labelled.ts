@@ -344,8 +344,7 @@ export function findLabelled(text: string): Span[] {
     // "API key" and "secret key" are also written as two words.
     const qualifier = /^key$/i.test(word) ? (/[a-z]+ $/i.exec(before(text, start, 12))?.[0] ?? '') : ''
     const name = qualifier + text.slice(start, end)
-    if (!known.has(name)) known.set(name, labelOf(name))
-    const named = known.get(name)
+    const named = known.getOrInsertComputed(name, () => labelOf(name))
     // The words before a bare "key" say which kind of key it is.
     const label =
       named === 'key' && /^key$/i.test(text.slice(start, end)) && keyPurpose.test(before(text, start, 60)) ? 'token' : named

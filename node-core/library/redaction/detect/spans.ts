@@ -114,7 +114,7 @@ export function occurrences(
     if (one.length < shortest) continue
     const pair = pairOf(one.charCodeAt(0), one.charCodeAt(1))
     byPair[pair] = (byPair[pair] ?? 0) | (one.length > 3 ? LONG : SHORT)
-    if (one.length > 3) lengths.set(fourAt(one, 0), (lengths.get(fourAt(one, 0)) ?? new Set<number>()).add(one.length))
+    if (one.length > 3) lengths.getOrInsertComputed(fourAt(one, 0), () => new Set()).add(one.length)
     else shortLengths.add(one.length)
   }
   function longestAt(start: number, candidates: ReadonlySet<number> | undefined): number {

@@ -85,8 +85,7 @@ export async function spansOf(segment: OpenSegment): Promise<Spans> {
     }
   }
   // Rows are keyed by this object, so two searches that read a segment at once must get the same one.
-  if (!knownSpans.has(segment)) knownSpans.set(segment, spans)
-  return knownSpans.get(segment)!
+  return knownSpans.getOrInsert(segment, spans)
 }
 
 /** The part of a ranking that every query shares. */

@@ -88,8 +88,7 @@ const roleColumns = new WeakMap<OpenSegment, Uint8Array[]>()
 
 /** The weight of each candidate's role. */
 export async function boostsOf(segment: OpenSegment, candidates: Candidates): Promise<Float64Array> {
-  const columns = roleColumns.get(segment) ?? []
-  roleColumns.set(segment, columns)
+  const columns = roleColumns.getOrInsert(segment, [])
   const found = new Float64Array(candidates.count)
   for (let i = 0; i < candidates.count;) {
     const index = Math.floor(candidates.documents[i]! / documentsPerBlock)

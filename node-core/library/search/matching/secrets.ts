@@ -92,9 +92,7 @@ function reachesRemoved({ removed }: Words, clause: ResolvedClause): boolean {
 class PlaceMap<Value> {
   readonly #segments = new Map<OpenSegment, Map<number, Value>>()
   of(segment: OpenSegment): Map<number, Value> {
-    const known = this.#segments.get(segment) ?? new Map<number, Value>()
-    this.#segments.set(segment, known)
-    return known
+    return this.#segments.getOrInsertComputed(segment, () => new Map())
   }
 }
 
@@ -245,8 +243,7 @@ export class SecretFilter {
       const texts = await this.#read(await hitsAt(batch))
       for (const [at, { segment, document }] of batch.entries()) {
         const read = texts[at]
-        if (read && read.text === read.redacted)
-          cleanDocuments.set(segment, (cleanDocuments.get(segment) ?? new Set<number>()).add(document))
+        if (read && read.text === read.redacted) cleanDocuments.getOrInsertComputed(segment, () => new Set()).add(document)
         else this.#words.of(segment).set(document, wordsAfterRedaction(read?.text ?? '', read?.redacted ?? ''))
       }
     }

@@ -75,15 +75,13 @@ export async function profileOf(
   const { counts, runs } = wordsOf(text)
   const language =
     (await commonLanguage((marker) => counts.get(marker) ?? 0)) ?? languageOf({ required: [], excluded: [] }, ofLibrary)
-  const stemOf = known.get(language) ?? new Map<string, string>()
-  known.set(language, stemOf)
+  const stemOf = known.getOrInsertComputed(language, () => new Map())
   const stems = new Map<string, { word: string; count: number }>()
   for (const [word, count] of [...counts].sort((a, b) => b[1] - a[1])) {
     // Stemming is the costly part, and the rarer words would not be weighed.
     if (stems.size === 2 * WORDS_WEIGHED) break
     if (!isWord.test(word) || isStopWord(word, language)) continue
-    const stem = stemOf.get(word) ?? languageOfTerm(word, language)?.stem(word) ?? word
-    stemOf.set(word, stem)
+    const stem = stemOf.getOrInsertComputed(word, () => languageOfTerm(word, language)?.stem(word) ?? word)
     const earlier = stems.get(stem)
     stems.set(stem, { word: earlier?.word ?? word, count: (earlier?.count ?? 0) + count })
   }

@@ -82,8 +82,7 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
     const [stems, members] = [[seed.stem], new Set(seed.members)]
     const distances = new Map<number, number>()
     function isNear(at: number): boolean {
-      if (!distances.has(at)) distances.set(at, distanceOf(at, seed.members))
-      return distances.get(at)! <= MAX_DISTANCE.added
+      return distances.getOrInsertComputed(at, () => distanceOf(at, seed.members)) <= MAX_DISTANCE.added
     }
     while (stems.length < MAX_STEMS) {
       // The seed counts twice, so that the cluster does not drift away from it.

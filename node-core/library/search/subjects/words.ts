@@ -51,8 +51,7 @@ export async function createVocabulary(language: Language): Promise<Vocabulary> 
     return { stem: languageOfTerm(term, language)?.stem(term) ?? term, spelling, count: 0 }
   }
   function stemOf(written: string): string | [] {
-    if (!words.has(written)) words.set(written, read(written))
-    const word = words.get(written)
+    const word = words.getOrInsertComputed(written, () => read(written))
     if (!word) return []
     if (++word.count > (usual.get(word.stem)?.count ?? 0)) usual.set(word.stem, word)
     return word.stem

@@ -72,13 +72,13 @@ export function createEdgeHandler({ cache, originUrl, commonHeaders, base }: Han
     if (url.startsWith('/acu/') && request.headers.accept?.includes('json'))
       return send(response, 307, { location: originUrl + url })
     // Most hits name their cache key exactly, and need no parsing.
-    let content = cache.fresh(url)
-    const path = content ? url : publicPath(url)
+    const exact = cache.fresh(url)
+    const path = exact ? url : publicPath(url)
     if (path !== undefined) {
-      content ??= cache.fresh(path)
+      const content = exact ?? cache.fresh(path)
       if (!content) return void sendMiss(request, response, path)
-      if (!hitHeaders.has(content)) hitHeaders.set(content, headersOf(content, 'hit'))
-      return sendContent(request, response, content, hitHeaders.get(content) ?? [])
+      const headers = hitHeaders.getOrInsertComputed(content, () => headersOf(content, 'hit'))
+      return sendContent(request, response, content, headers)
     }
     const probe = [openRoutes.healthz, openRoutes.readyz].find((route) => route.path === url)
     if (probe) return send(response, 200, { 'content-type': 'application/json' }, JSON.stringify(probe.example))

@@ -110,9 +110,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
       if (actor && clock.now() - actor.fetched < maxAge) return actor
       const failure = failures.get(id)
       if (failure && clock.now() < failure.until) throw failure.error
-      const loading = pending.get(id) ?? load(account, id).finally(() => pending.delete(id))
-      pending.set(id, loading)
-      return loading
+      return pending.getOrInsertComputed(id, () => load(account, id).finally(() => pending.delete(id)))
     },
   }
 }

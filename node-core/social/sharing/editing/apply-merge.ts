@@ -111,7 +111,7 @@ export function createApplyRestrictions(deps: EditingServices, signal: AbortSign
       held.get(account)?.delete(id)
     } catch (error) {
       if (!isVivimError(error)) throw error
-      held.set(account, (held.get(account) ?? new Map<string, string>()).set(id, error.code))
+      held.getOrInsertComputed(account, () => new Map()).set(id, error.code)
       problems.changed(account)
     }
   }

@@ -104,9 +104,8 @@ function byTombstones(situation: Situation, ids: readonly string[]): PlannedMess
       .filter(({ scope }) => scope === 'public' || situation.formerCircles.get(scope)?.has(id))
       .slice(0, MAX_PROOFS - 1)
     const name = claims.map(({ scope }) => scope).join()
-    const group = groups.get(name) ?? { to: [], claims }
+    const group = groups.getOrInsert(name, { to: [], claims })
     group.to.push(id)
-    groups.set(name, group)
   }
   return [...groups.values()]
 }

@@ -62,9 +62,7 @@ export function createAgentThreads(): AgentThreads {
   let linked = false
 
   const of = (agent: string | undefined): AgentThread => {
-    const strand = strands.get(agent) ?? { agent, last: undefined, answers: new Map() }
-    strands.set(agent, strand)
-    return strand
+    return strands.getOrInsertComputed(agent, () => ({ agent, last: undefined, answers: new Map() }))
   }
   const main = of(undefined)
 

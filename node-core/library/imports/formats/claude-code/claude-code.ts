@@ -83,7 +83,7 @@ async function agentsBySession(files: readonly ExportFile[]): Promise<Map<string
   for (const file of files) {
     if (!isAgent(file)) continue
     const session = await sessionOfAgent(file, file.path)
-    found.set(session, [...(found.get(session) ?? []), file])
+    found.getOrInsert(session, []).push(file)
   }
   return found
 }
@@ -92,7 +92,7 @@ function outputsBySession(source: ExportSource): Map<string, ExportFile[]> {
   const found = new Map<string, ExportFile[]>()
   for (const file of source.files) {
     const session = sessionOfOutput(file.path)
-    if (session !== undefined) found.set(session, [...(found.get(session) ?? []), file])
+    if (session !== undefined) found.getOrInsert(session, []).push(file)
   }
   return found
 }

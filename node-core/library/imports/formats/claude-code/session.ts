@@ -193,7 +193,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       const content = obj(line['message'])?.['content']
       if (!message || typeof content !== 'object' || isPlain(content)) return
       const raw: [string, JsonObject] = [agent === undefined ? `line ${number}` : `${agent} line ${number}`, { content }]
-      if (!raws.get(message)?.push(raw)) raws.set(message, [raw])
+      raws.getOrInsert(message, []).push(raw)
     },
 
     async output(call, file) {

@@ -60,7 +60,7 @@ export const codex: Format = {
         // A renamed file is found by its thread's id, which stands for the thread's earliest file.
         const name = rolloutIds(file.path)?.file ?? id
         if (!byId.has(name) || (link.baseEnd || 0) < (byId.get(name)?.baseEnd || 0)) byId.set(name, link)
-        if (!threads.get(id)?.files.push(file)) threads.set(id, { id, parent, ref: file.path, files: [file] })
+        threads.getOrInsert(id, { id, parent, ref: file.path, files: [] }).files.push(file)
       } else if (source.files.length === 1) yield { type: 'unreadable', ref: file.path, reason: importReason('no-session') }
     }
     const { mains = [], subagents = [] } = Object.groupBy(threads.values(), ({ parent }) => (parent ? 'subagents' : 'mains'))

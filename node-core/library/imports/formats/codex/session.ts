@@ -91,8 +91,7 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
 
   const raws = new Map<Message, [path: string, raw: JsonObject][]>()
   const remember = (number: number, item: JsonObject, message: Message): void => {
-    const lines = raws.get(message) ?? []
-    raws.set(message, lines)
+    const lines = raws.getOrInsert(message, [])
     lines.push([`line ${number}`, item])
   }
 

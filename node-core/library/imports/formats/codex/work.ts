@@ -75,7 +75,7 @@ function recordedSteps(turn: readonly Message[]): Map<Part, Step[]> {
       const call = byId.get(id) ?? (id.startsWith('call_') || record['source'] === 'user_shell' ? undefined : script)
       if (!step || !call || (id && seen.has(step.kind + id))) continue
       seen.add(step.kind + id)
-      if (!recorded.get(call)?.push(step)) recorded.set(call, [step])
+      recorded.getOrInsert(call, []).push(step)
     }
   }
   return recorded

@@ -130,8 +130,7 @@ async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSi
   const open = new Map<string, Row[]>()
   for await (const { row, number, columns } of dataRows(file, delimiter, signal)) {
     const title = row[columns.title] ?? ''
-    const gathered = open.get(title) ?? []
-    open.set(title, gathered)
+    const gathered = open.getOrInsert(title, [])
     gathered.push({
       time: row[columns.time] ?? '',
       author: columns.author === undefined ? 'user' : (row[columns.author]?.trim() ?? ''),

@@ -42,9 +42,8 @@ async function threads(source: ExportSource): Promise<Thread[]> {
   for (const file of source.files) {
     const name = baseName(file.path)
     if (name !== 'thread.json' && name !== 'messages.jsonl') continue
-    const thread = folders.get(dirName(file.path)) ?? {}
+    const thread = folders.getOrInsert(dirName(file.path), {})
     thread[name === 'thread.json' ? 'thread' : 'messages'] = file
-    folders.set(dirName(file.path), thread)
   }
   return [...folders.values()]
 }

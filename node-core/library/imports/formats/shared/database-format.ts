@@ -41,8 +41,7 @@ export function databaseFormat({ source, layouts, otherTables, read }: DatabaseF
   async function ownFiles(from: ExportSource): Promise<ExportFile[]> {
     const own: ExportFile[] = []
     for (const file of candidates(from, ...databaseEndings)) {
-      if (!schemas.has(file)) schemas.set(file, tablesOf(file, from))
-      const found = await schemas.get(file)
+      const found = await schemas.getOrInsertComputed(file, () => tablesOf(file, from))
       // The name decides if the schema is unreadable or still in the log, so that reading reports the cause.
       if (found?.size ? fits(found) : databaseOwner(file.path)?.source === source) own.push(file)
     }
