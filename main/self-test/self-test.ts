@@ -126,7 +126,7 @@ export async function runSelfTest(
   }
   await check('window', ['node'], async (signal) => {
     const passphraseFile = join(folder, 'passphrase')
-    writeFileSync(passphraseFile, Buffer.from(random(16)).toString('hex'), { mode: 0o600 })
+    writeFileSync(passphraseFile, random(16).toHex(), { mode: 0o600 })
     const options = { data: join(folder, 'library'), port: 0, passphraseFile }
     const services = { now, random, environment: variables, restart() {} }
     createApp(options, { files: [], links: [], show: 'library' }, createLaunchQueue(), services)

@@ -50,7 +50,7 @@ export const newKdf = (random: RandomBytes, cost: KdfCost = defaultCost): Kdf =>
   memory: cost.memory,
   passes: cost.passes,
   lanes: cost.lanes,
-  salt: Buffer.from(random(16)).toString('base64'),
+  salt: random(16).toBase64(),
 })
 
 /** Derives the file key off the main thread. Does not zero `passphrase`. */

@@ -14,11 +14,7 @@ export function appleProfile({ bytes, fingerprint }: TlsRoot): string {
 <key>PayloadDisplayName</key><string>VIVIM</string>
 <key>PayloadContent</key>${content}
 </dict>`
-  const certificate = payload(
-    'com.apple.security.root',
-    digits.slice(32),
-    `<data>${Buffer.from(bytes).toString('base64')}</data>`,
-  )
+  const certificate = payload('com.apple.security.root', digits.slice(32), `<data>${bytes.toBase64()}</data>`)
   return `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">${payload('Configuration', digits.slice(0, 32), `<array>${certificate}</array>`)}</plist>
 `

@@ -104,7 +104,7 @@ export function recordAuthorityEvent(
 
 const add = <T>(lists: Map<string, T[]>, key: string, item: T): void => void lists.set(key, [...(lists.get(key) ?? []), item])
 const cutIn = ({ seq, id }: Revocation): Cutoff => ({ seq, id })
-const sigOf = ({ sig }: Grant): string => Buffer.from(sig).toString('hex')
+const sigOf = ({ sig }: Grant): string => sig.toHex()
 /** The issuer's event that announced this grant. */
 export const announcementOf = (authority: Authority, grant: Grant): EventRef | undefined => authority.announced.get(sigOf(grant))
 

@@ -3,7 +3,6 @@ import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../crypto/grants.ts'
-import { hexOf } from '../util/bytes.ts'
 import {
   type Authority,
   announcementOf,
@@ -78,7 +77,7 @@ export function checkNext(
   const { head, forks } = findPredecessor(chains, envelope)
   if (!carried && (forks || chains.forked.has(device))) throw new VivimError('event-fork')
   const causes = envelope.deps.map((dep) => {
-    const cause = events.get(hexOf(dep.id))
+    const cause = events.get(dep.id.toHex())
     if (!cause || cause.device !== dep.device || cause.seq !== dep.seq) throw new VivimError('event-missing-cause')
     return cause.time
   })
@@ -122,7 +121,7 @@ export function findPredecessor(chains: Chains, { device, seq, prev }: Pick<Enve
     if (seq !== head.seq + 1) throw new VivimError('event-sequence', `Number ${seq} where ${head.seq + 1} comes next.`)
     return { head, forks: head.closed ?? false, part }
   }
-  const cause = prev && chains.events.get(hexOf(prev))
+  const cause = prev && chains.events.get(prev.toHex())
   if (prev && cause?.followed && cause.device === device && cause.seq === seq - 1) {
     const grant = headsOf(chains, device).find((head) => head.grant)?.grant
     return { head: { seq: cause.seq, id: prev, time: cause.time, grant }, forks: true, part: undefined }
@@ -147,10 +146,10 @@ export function advanceChain(
   const forks = parts.length > 0 && part === undefined && !refused
   const fresh = chainIdOf(device, forks ? eventIdOf(signed.id) : undefined)
   if (forks) forked.getOrInsert(device, []).push(fresh)
-  const cause = prev && events.get(hexOf(prev))
+  const cause = prev && events.get(prev.toHex())
   if (cause && !refused) cause.followed = true
   heads.set(part ?? fresh, { seq, id: signed.id, time, grant })
-  events.set(hexOf(signed.id), { device, seq, time })
+  events.set(signed.id.toHex(), { device, seq, time })
   if (first !== undefined) recordAuthorityEvent(authority, signed, first)
 }
 
@@ -213,12 +212,12 @@ function checkFork({ events }: Chains, by: Did, first: unknown): void {
   if (fork.device === by) throw new VivimError('event-not-granted', 'A device cannot report its own fork.')
   const begins = fork.tails.map((tail) => ({ id: tail.first, seq: fork.seq + 1 }))
   for (const { id, seq } of [...(fork.id ? [{ id: fork.id, seq: fork.seq }] : []), ...begins, ...fork.tails]) {
-    const event = events.get(hexOf(id))
+    const event = events.get(id.toHex())
     if (!event) throw new VivimError('event-missing-cause', 'The forking events are missing.')
     if (event.device !== fork.device || event.seq !== seq)
       throw new VivimError('event-not-granted', 'The reported events do not form a fork.')
   }
-  if (new Set(begins.map(({ id }) => hexOf(id))).size < begins.length)
+  if (new Set(begins.map(({ id }) => id.toHex())).size < begins.length)
     throw new VivimError('event-not-granted', 'The reported events do not form a fork.')
 }
 

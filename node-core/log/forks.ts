@@ -54,7 +54,7 @@ export async function unreportedForks(
     .filter(({ device, tails }) => tails.some(({ first }) => !seen.has(nameOf(device, first))))
     .map((fork) => ({ type: 'device.forked', parts: [fork] }))
 }
-const nameOf = (device: string, first: Uint8Array): string => `${device}#${Buffer.from(first).toString('hex')}`
+const nameOf = (device: string, first: Uint8Array): string => `${device}#${first.toHex()}`
 
 /** One fork per segment with several children. */
 function forksIn(rows: readonly PartRow[]): Fork[] {

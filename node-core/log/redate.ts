@@ -9,7 +9,6 @@ import type { Did } from '../contract/ids.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { hexOf } from '../util/bytes.ts'
 import { chunkKeyRange } from './chunk-place.ts'
 import { positionByEventId, updateDigestIndex } from './digest-index.ts'
 import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './encoding/chunk.ts'
@@ -76,7 +75,7 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
     if (present.length === 0) return
     const id = await say({ type: event.type, chunks: present })
     let part = 0
-    places.set(hexOf(event.id), { id, parts: chunks.map((chunk) => chunk && part++) })
+    places.set(event.id.toHex(), { id, parts: chunks.map((chunk) => chunk && part++) })
   }
   // The grant must be the chain's first event, regardless of log position.
   const first = await tx.get<LateEvent>(selectFirst, [account, latest, ownIn(chains, signer.did)])

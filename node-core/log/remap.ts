@@ -1,5 +1,4 @@
 /** Remaps references to events that were re-signed. */
-import { hexOf } from '../util/bytes.ts'
 
 /** Maps an old event id (hex) to its new id and part indexes. Deleted parts are undefined. */
 export type EventRemap = Map<string, { id: Uint8Array; parts: readonly (number | undefined)[] }>
@@ -7,7 +6,7 @@ export type EventRemap = Map<string, { id: Uint8Array; parts: readonly (number |
 /** Rewrites `[event, part]` references and drops those to deleted parts. */
 export const remapParts = (named: readonly [Uint8Array, number][], places: EventRemap): [Uint8Array, number][] =>
   named.flatMap(([id, part]): [Uint8Array, number][] => {
-    const place = places.get(hexOf(id))
+    const place = places.get(id.toHex())
     if (!place) return [[id, part]]
     const now = place.parts[part]
     return now === undefined ? [] : [[place.id, now]]

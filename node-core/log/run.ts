@@ -5,7 +5,6 @@
  * verifiable.
  */
 
-import { hexOf } from '../util/bytes.ts'
 import type { ReadyEvent } from './accept/check.ts'
 import { limits, verifyEnvelopeAsync } from './encoding/envelope.ts'
 import { isAuthority } from './stored-authority.ts'
@@ -25,8 +24,8 @@ export async function verifyRuns(events: readonly ReadyEvent[], barred: Readonly
   const backwards = events.toReversed()
   for (const event of backwards) {
     const { id, envelope } = event.signed
-    const next = followers.get(hexOf(id))
-    if (envelope.prev && !barred.has(event)) followers.set(hexOf(envelope.prev), event)
+    const next = followers.get(id.toHex())
+    if (envelope.prev && !barred.has(event)) followers.set(envelope.prev.toHex(), event)
     event.proof = { holds: false, own: false, next: next && continues(event, next) ? next : undefined }
   }
   let alone = events.filter((event) => barred.has(event) || needsOwnSignature(event))

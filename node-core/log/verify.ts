@@ -8,7 +8,6 @@ import { type EventType, erasedChunks, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import { hexOf } from '../util/bytes.ts'
 import { isEventValid } from './authority.ts'
 import { advanceChain, type Chains, checkNext, emptyChains } from './chain.ts'
 import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
@@ -157,20 +156,20 @@ function* faultsOf(
     const alone = signed.sig.length > 0 || isAuthority(envelope.type)
     grant = checkNext(chains, signed, values[0], { carried: true, ...(alone ? {} : { verified: true }) })
     // Through the hash chain, a signature covers all earlier events of the run.
-    const before = hexOf(envelope.prev ?? new Uint8Array())
+    const before = envelope.prev?.toHex() ?? ''
     const started = unproved.get(before) ?? { position: row.position, event: eventIdOf(row.id) }
     unproved.delete(before)
-    if (!alone) unproved.set(hexOf(signed.id), started)
+    if (!alone) unproved.set(signed.id.toHex(), started)
     first = values[0]
     for (const [part, value] of values.entries()) {
       const digest = envelope.chunks[part]
       if (value === undefined && digest)
-        payloads.missing.set(hexOf(digest), {
+        payloads.missing.set(digest.toHex(), {
           position: row.position,
           type: envelope.type,
           made: { id: signed.id, device: envelope.device, seq: envelope.seq },
         })
-      for (const one of erasedChunks(envelope.type, value)) payloads.named.add(hexOf(one))
+      for (const one of erasedChunks(envelope.type, value)) payloads.named.add(one.toHex())
     }
   } catch (error) {
     refused = true
@@ -207,7 +206,7 @@ async function headFaults(reader: Reader, account: number, { heads, forked, even
   for (const { did, seq, head, closed } of rows) {
     const ends = [did, ...(forked.get(did) ?? [])].flatMap((part) => heads.get(part) ?? [])
     const sound = closed
-      ? seq === 0 || events.get(hexOf(head))?.seq === seq
+      ? seq === 0 || events.get(head.toHex())?.seq === seq
       : ends.some((end) => end.seq === seq && Buffer.compare(end.id, head) === 0)
     if (!sound) faults.push(`The chain of ${did} ends at ${ends[0]?.seq ?? 0} where ${seq} events are on record.`)
   }

@@ -1,7 +1,5 @@
-/** Converts, compares and collects bytes. */
+/** Compares and collects bytes. */
 import { hash, timingSafeEqual } from 'node:crypto'
-
-export const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
 
 /** Takes the same time wherever the secrets differ. */
 export const isSameSecret = (a: string, b: string): boolean =>

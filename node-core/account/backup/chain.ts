@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path'
 import { isFolder, namesIn, unlessMissing } from '../../adapters/optional-file.ts'
 import { BACKUP_FOLDER } from '../../contract/api/backups.ts'
 import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
 import { type BackupProgress, type BackupSecret, fileIdAt, type OpenBackup, openBackup } from './open.ts'
@@ -39,7 +38,7 @@ export async function openChain(path: string, secret: BackupSecret): Promise<Bac
     let beside: Map<string, string> | undefined
     for (let base = last.manifest.base; base; base = backups[0]?.manifest.base) {
       beside ??= await backupsIn(dirname(last.path))
-      const found = beside.get(hexOf(base.file))
+      const found = beside.get(base.file.toHex())
       // Each backup refers to an older one by hash, so no file appears twice.
       if (!found)
         throw new VivimError(
@@ -67,7 +66,7 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
   const found = new Map<string, string>()
   for (const name of await backupNames(folder)) {
     const file = await fileIdAt(join(folder, name))
-    if (file) found.set(hexOf(file), join(folder, name))
+    if (file) found.set(file.toHex(), join(folder, name))
   }
   return found
 }
@@ -83,7 +82,7 @@ async function ownBackups(folder: string, secret: BackupSecret) {
     try {
       await using one = await openBackup(path, secret)
       const { created, base } = one.manifest
-      opened.push({ file, path, created, damaged: one.manifest.damaged, base: base && hexOf(base.file) })
+      opened.push({ file, path, created, damaged: one.manifest.damaged, base: base?.file.toHex() })
     } catch (error) {
       if (isVivimError(error, 'phrase-invalid')) throw error
       fault = error

@@ -91,7 +91,7 @@ export async function writeBackup(
   signal?: AbortSignal,
 ): Promise<number> {
   const folder = dirname(path)
-  const unfinished = `${path}.${Buffer.from(parts.random(4)).toString('hex')}.part`
+  const unfinished = `${path}.${parts.random(4).toHex()}.part`
   const before = (bytes: number): Promise<void> => ensureFree(folder, bytes)
   const content = backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal)
   return await writeAndRename(unfinished, content, 'wx', () => refuseExisting(path).then(() => path))
@@ -126,7 +126,7 @@ export async function* backupBytes(
       await writer.copyTo(copy)
     } catch (error) {
       if (!isVivimError(error, 'storage-full')) throw error
-      copy = join(spare, `.vivim-${Buffer.from(random(8)).toString('hex')}-${name}`)
+      copy = join(spare, `.vivim-${random(8).toHex()}-${name}`)
       await writer.copyTo(copy)
     }
     // List blobs after the snapshot, so every blob it references exists.

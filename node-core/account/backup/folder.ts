@@ -59,7 +59,7 @@ export async function backUpInto(
     before?.damage === damage && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
   const created = clock.now()
   const prefix = continues ? before.chains.at(-1) : undefined
-  const chain = prefix ?? `vivim-${stamp(created)}-${Buffer.from(random(4)).toString('hex')}`
+  const chain = prefix ?? `vivim-${stamp(created)}-${random(4).toHex()}`
   const count = continues ? before.count + 1 : 0
   const name = await freeName(folder, chain, count)
   let made: Base | undefined

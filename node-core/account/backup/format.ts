@@ -152,11 +152,11 @@ function parse<T extends z.ZodType>(schema: T, encoded: Uint8Array): z.output<T>
   }
 }
 
-const keyWrapAssociatedData = (salt: Uint8Array): string => `backup/${Buffer.from(salt).toString('hex')}`
+const keyWrapAssociatedData = (salt: Uint8Array): string => `backup/${salt.toHex()}`
 /** Computes a backup's ID from its prefix and header. */
 export const fileIdOf = (whole: Uint8Array): Uint8Array => new Uint8Array(createHash('sha256').update(whole).digest())
 function keyOf(secret: Uint8Array, whole: Uint8Array): BackupKey {
   const file = fileIdOf(whole)
   const keys = { current: 1, keys: new Map([[1, createSecretKey(secret)]]) }
-  return { keys, place: `backup/${Buffer.from(file).toString('hex')}`, file }
+  return { keys, place: `backup/${file.toHex()}`, file }
 }

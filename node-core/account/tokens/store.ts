@@ -4,7 +4,6 @@ import type { ContextWith } from '../../base/feature.ts'
 import { type ApiToken, isLimited } from '../../contract/api/tokens.ts'
 import type { Did } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
-import { hexOf } from '../../util/bytes.ts'
 
 /** The parts of a grant that only the node may know. */
 export interface GrantState {
@@ -64,7 +63,7 @@ export function createTokenStore({ reader, writer, accountOf, keysOf }: ContextW
   return {
     /** The owner is known without its keys, which a suspended account may lack. */
     async find(digest: Uint8Array): Promise<{ account: Did; open(): StoredToken } | undefined> {
-      const key = hexOf(digest)
+      const key = digest.toHex()
       const known = opened.get(key)
       if (known) return { account: known.account, open: () => known }
       const before = changes

@@ -16,7 +16,6 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { LeaseCheck } from '../../ports/cluster.ts'
 import type { KeyedHash } from '../../ports/sealer.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { abortable } from '../abortable.ts'
 import { makeFolder, syncFolder, writeAndRename } from '../durable-file.ts'
 import { fileSize, isMissing, namesIn, unlessMissing } from '../optional-file.ts'
@@ -105,7 +104,7 @@ class FsBlobs implements Blobs {
     bytes: AsyncIterable<Uint8Array>,
     hash: Hash,
   ): Promise<{ id: BlobId; added: number }> {
-    const aside = join(this.#incoming, hexOf(this.#random(16)))
+    const aside = join(this.#incoming, this.#random(16).toHex())
     const place = () => associatedData(nameOf(keys, hash.copy().digest()))
     const id = () => blobIdOf(hash.copy().digest())
     let replaced = 0
@@ -228,14 +227,16 @@ class FsBlobs implements Blobs {
 
   async #removal(account: Did): Promise<Removal> {
     const lease = this.#lease
-    return lease ? await fencedRemoval(join(this.#bins(account), hexOf(this.#random(16))), () => lease(account)) : unfencedRemoval
+    return lease
+      ? await fencedRemoval(join(this.#bins(account), this.#random(16).toHex()), () => lease(account))
+      : unfencedRemoval
   }
 
   #bins(account: Did): string {
     return join(this.#directory, 'deleting', basename(this.#folder(account)))
   }
   #folder(account: Did): string {
-    return join(this.#directory, hexOf(this.#keys(account).name('blobs', account)).slice(0, 16))
+    return join(this.#directory, this.#keys(account).name('blobs', account).toHex().slice(0, 16))
   }
   #path(account: Did, id: BlobId): string {
     const name = nameOf(this.#keys(account), digestOfBlob(id))
@@ -243,7 +244,7 @@ class FsBlobs implements Blobs {
   }
 }
 
-export const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hexOf(keys.name('blob', digest))
+export const nameOf = (keys: BlobKeys, digest: Uint8Array): string => keys.name('blob', digest).toHex()
 export const associatedData = (name: string): string => `blob/${name}`
 
 export const damaged = (error: unknown): unknown =>

@@ -168,7 +168,7 @@ async function spool(source: AsyncGenerator<Uint8Array>, random: RandomBytes): P
   await using cleanup = new AsyncDisposableStack()
   cleanup.defer(async () => void (await source.return(undefined)))
   try {
-    const path = join(tmpdir(), `vivim-${Buffer.from(random(16)).toString('hex')}`)
+    const path = join(tmpdir(), `vivim-${random(16).toHex()}`)
     const file = cleanup.use(await open(path, 'wx+', 0o600))
     await rm(path)
     for await (const piece of all()) await file.appendFile(piece)

@@ -143,9 +143,7 @@ export class FileKeychain implements Keychain {
     if ((await readKeyFile(this.#path)) !== this.#text)
       throw new VivimError('conflict', 'The key file was changed by another process.')
     const plain = Buffer.from(
-      JSON.stringify(
-        Object.fromEntries([...state.entries].map(([name, secret]) => [name, Buffer.from(secret).toString('base64')])),
-      ),
+      JSON.stringify(Object.fromEntries([...state.entries].map(([name, secret]) => [name, secret.toBase64()]))),
     )
     const text = sealFile(plain, state.key, state.kdf, this.#random)
     plain.fill(0)

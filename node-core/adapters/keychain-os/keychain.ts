@@ -89,7 +89,7 @@ class OsKeychain implements Keychain {
 
   /** Writes, reads and deletes a temporary entry. */
   async probe(): Promise<void> {
-    const entry = `probe:${Buffer.from(this.#random(8)).toString('hex')}`
+    const entry = `probe:${this.#random(8).toHex()}`
     const secret = this.#random(32)
     await this.set(entry, secret)
     const kept = await this.#read(entry)

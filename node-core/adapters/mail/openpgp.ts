@@ -37,10 +37,7 @@ function crc24(bytes: Uint8Array): Buffer {
 
 /** The library's own armour needs much more memory. The relays' filter needs the optional checksum line. */
 function armour(bytes: Uint8Array): string {
-  const lines =
-    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-      .toString('base64')
-      .match(/.{1,76}/g) ?? []
+  const lines = bytes.toBase64().match(/.{1,76}/g) ?? []
   const checksum = crc24(bytes).toString('base64')
   return `-----BEGIN PGP MESSAGE-----\r\n\r\n${lines.join('\r\n')}\r\n=${checksum}\r\n-----END PGP MESSAGE-----\r\n`
 }

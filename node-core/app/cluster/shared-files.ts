@@ -33,7 +33,7 @@ export async function assertSharedFiles(shared: SharedStore, keychain: Keychain,
   const markers = await markersIn(shared)
   const known = await keychain.get(ENTRY)
   const id = known ?? random(8)
-  const name = `cluster-${Buffer.from(id).toString('hex')}`
+  const name = `cluster-${id.toHex()}`
   if (!known) {
     await markers.add(name)
     await keychain.set(ENTRY, id)

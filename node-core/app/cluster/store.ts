@@ -48,7 +48,7 @@ export async function prepareCluster(config: Config, url: string, random: Random
   const [, accessKeyId = '', secretAccessKey = ''] = /^(.*?):(.*)$/.exec(config.s3Credentials ?? '') ?? []
   const shared: SharedStore = {
     url,
-    holder: Buffer.from(random(16)).toString('hex'),
+    holder: random(16).toHex(),
     leaseMs: config.leaseSeconds * 1000,
     blobs: config.blobsDirectory ?? blobsDirectory(config.dataDirectory),
     bucket: config.s3Url === undefined ? undefined : { url: config.s3Url, region: config.s3Region, accessKeyId, secretAccessKey },

@@ -130,7 +130,7 @@ export function createServing(
       seen: Object.fromEntries(seen),
       instance: instance.did,
       address,
-      ...(root && { authority: Buffer.from(root.bytes).toString('base64') }),
+      ...(root && { authority: root.bytes.toBase64() }),
       people: await household.list(lastBackup),
       ...(path && { folder: { path, owner: `${process.getuid?.()}:${process.getgid?.()}` } }),
       web: await webAddress(),

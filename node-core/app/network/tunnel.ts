@@ -89,7 +89,7 @@ export function createNodeTunnel(
   const torRoute = createTorRoute({
     delivery,
     hasTor: outbound.proxies.hasTor,
-    isolatedClient: () => outbound.isolatedClient(Buffer.from(random(16)).toString('hex')),
+    isolatedClient: () => outbound.isolatedClient(random(16).toHex()),
   })
   const tunnel = createTunnel(context, {
     delivery,

@@ -27,7 +27,6 @@ import { chunkBytes } from '../../log/refill.ts'
 import { fileState } from '../../operations/damage/files-check.ts'
 import type { BackupSearch, FoundPart, WantedParts } from '../../operations/damage/repair.ts'
 import type { Migration } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { openBlobs } from './files.ts'
 
 interface Stage {
@@ -64,12 +63,12 @@ async function openUnpacked(path: string, phrase: string, { folder, migrations }
 }
 
 async function* inAccountBackup(backup: AccountBackup, wanted: WantedParts, signal: AbortSignal): AsyncGenerator<FoundPart> {
-  const digests = new Set(wanted.chunks.map(hexOf))
+  const digests = new Set(wanted.chunks.map((digest) => digest.toHex()))
   for await (const record of backup.records(undefined, signal)) {
     if (record.type === 'file' && wanted.files.includes(record.id)) yield { file: record.id, bytes: record.bytes }
     if (record.type !== 'events') continue
     for (const chunk of record.events.flatMap(({ chunks }) => chunks))
-      if (chunk && digests.has(hexOf(digestOf(chunk)))) yield { chunk }
+      if (chunk && digests.has(digestOf(chunk).toHex())) yield { chunk }
   }
 }
 

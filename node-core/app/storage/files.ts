@@ -44,7 +44,7 @@ export function openStaging(dataDirectory: string, account: Pick<OpenAccount, 'd
       seal: (name, bytes) => sealFrames(bytes, { keys: account.blobs, random, place: () => place(name) }),
       open: async (name, path) => FrameReader.open(await openRandomAccess(path), account.blobs, place(name)),
     },
-    () => Buffer.from(random(16)).toString('hex'),
+    () => random(16).toHex(),
   )
 }
 

@@ -25,8 +25,10 @@ interface Session {
 }
 type Writer = (history: Continuation, deps: SessionDeps) => Session
 
-const hex = (random: RandomBytes, bytes: number): string => Buffer.from(random(bytes)).toString('hex')
-const uuid = (random: RandomBytes): string => hex(random, 16).replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')
+const uuid = (random: RandomBytes): string =>
+  random(16)
+    .toHex()
+    .replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')
 const jsonLines = (lines: readonly object[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join('')
 
 const codex: Writer = ({ turns }, { host, folder, now, random }) => {
@@ -67,7 +69,7 @@ const claudeCode: Writer = ({ turns }, { host, folder, now, random }) => {
       role === 'user'
         ? { role, content: text }
         : {
-            id: `msg_${hex(random, 12)}`,
+            id: `msg_${random(12).toHex()}`,
             type: 'message',
             role,
             content: [{ type: 'text', text }],
@@ -87,7 +89,7 @@ const claudeCode: Writer = ({ turns }, { host, folder, now, random }) => {
 const opencodeId = (prefix: string, time: number, random: RandomBytes): string =>
   `${prefix}_${BigInt.asUintN(48, BigInt(time) * 4096n)
     .toString(16)
-    .padStart(12, '0')}${hex(random, 7)}`
+    .padStart(12, '0')}${random(7).toHex()}`
 const tokens = { input: 0, output: 0, reasoning: 0, cache: { read: 0, write: 0 } }
 
 /** opencode keeps sessions in its own database, so it gets a file to import. */

@@ -6,7 +6,6 @@ import { MAX_SUBJECTS } from '../../contract/subjects.ts'
 import { tagOf } from '../../crypto/seal.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Reader, Statement, Value } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
 import { decodeStored, encodeStored } from '../../util/stored-value.ts'
@@ -234,7 +233,7 @@ export function createCache<T>(
   return cache
 }
 
-const cursorOf = ({ sort, name }: Row): string => `${sort}_${hexOf(name)}`
+const cursorOf = ({ sort, name }: Row): string => `${sort}_${name.toHex()}`
 
 const cachedName = (keys: AccountKeys, collection: string, key: string): Uint8Array =>
   keys.keyed('cached', `${collection}\0${key}`)
@@ -261,7 +260,7 @@ export function openCached<T>({ sealer }: AccountKeys, account: Did, { name, sea
   }
 }
 
-const associatedData = (account: Did, name: Uint8Array): string => `cached/${account}/${hexOf(name)}`
+const associatedData = (account: Did, name: Uint8Array): string => `cached/${account}/${name.toHex()}`
 
 function parseCursor(cursor: string): Value[] {
   const [, sort, name] = /^(\d{1,16})_([0-9a-f]{32})$/.exec(cursor) ?? []

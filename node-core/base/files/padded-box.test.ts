@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { NONCE_BYTES, sealPackage } from '../../contract/social/share-package.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { restoreBox, trimBox } from './padded-box.ts'
 
 const key = randomBytes(32)
@@ -15,7 +14,7 @@ it('restores a trimmed package byte for byte, whatever the length of its text', 
     const box = await packageOf(characters)
     const trimmed = trimBox(box, key)
     expect(trimmed.length).toBeLessThan(characters + 400)
-    expect(hexOf(restoreBox(trimmed))).toBe(hexOf(box))
+    expect(restoreBox(trimmed).toHex()).toBe(box.toHex())
   }
 })
 

@@ -3,7 +3,6 @@ import { sealCell } from '../../log/cells.ts'
 import { runQuery, unlistQuery } from '../../log/damage/rows.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { awaitBlob, blobName, blobPlace } from './rows.ts'
 
 const selectKnown =
@@ -46,7 +45,7 @@ const selectUse =
 /** Queues a blob for deletion, unless a conversation or a reference still uses it. */
 export async function orphanIfUnused(tx: Transaction, account: number, name: Uint8Array, sealed: Uint8Array): Promise<void> {
   if (await tx.get(selectUse, [account, name, account, name])) return
-  await runQuery(tx, unlistQuery(account, { kind: 'file', name: hexOf(name) }))
+  await runQuery(tx, unlistQuery(account, { kind: 'file', name: name.toHex() }))
   await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name = ?', [account, name])
   await tx.run('INSERT INTO blob_orphan (account, name, sealed) VALUES (?, ?, ?) ON CONFLICT DO NOTHING', [account, name, sealed])
 }

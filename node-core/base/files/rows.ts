@@ -3,7 +3,6 @@ import type { BlobId } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Transaction } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 
 /** The content of a `blob_awaited` row. */
 export interface AwaitedBlob {
@@ -15,10 +14,10 @@ export interface AwaitedBlob {
 /** The keyed hash that identifies a blob in tables. */
 export const blobName = (keys: AccountKeys, id: string): Uint8Array => keys.keyed('blob', id)
 /** Associated data of a `blob`, `blob_ref` or `blob_orphan` row. */
-export const blobPlace = (account: number, name: Uint8Array): string => `blob/${account}/${hexOf(name)}/sealed`
+export const blobPlace = (account: number, name: Uint8Array): string => `blob/${account}/${name.toHex()}/sealed`
 /** Associated data of a `blob_awaited` column. */
 export const awaitedPlace = (account: number, name: Uint8Array, column: 'sealed' | 'pieces'): string =>
-  `blob_awaited/${account}/${hexOf(name)}/${column}`
+  `blob_awaited/${account}/${name.toHex()}/${column}`
 
 /** Decrypts the blob id of a `blob`, `blob_ref` or `blob_orphan` row. */
 export const blobIn = (account: number, keys: AccountKeys, name: Uint8Array, sealed: Uint8Array): BlobId =>

@@ -10,7 +10,6 @@ import { blobIdOf } from '../../crypto/blob-id.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { restoreBox, trimBox } from './padded-box.ts'
 import { blobName } from './rows.ts'
 
@@ -21,7 +20,7 @@ interface SmallBlobDeps {
   write(queries: readonly Query[]): Promise<void>
 }
 
-const placeOf = (account: number, name: Uint8Array): string => `small_blob/${account}/${hexOf(name)}`
+const placeOf = (account: number, name: Uint8Array): string => `small_blob/${account}/${name.toHex()}`
 const removal = (account: number, name: Uint8Array): Query => ({
   sql: 'DELETE FROM small_blob WHERE account = ? AND name = ?',
   parameters: [account, name],
@@ -78,8 +77,8 @@ export function withSmallBlobs(files: Blobs, { reader, keysOf, accountOf, write 
       const { id } = accountOf(did)
       const sql = 'SELECT name FROM small_blob WHERE account = ? AND stored < ?'
       const old = await reader.all<{ name: Uint8Array }>(sql, [id, Math.min(before, Number.MAX_SAFE_INTEGER)])
-      const kept = new Set(old.length > 0 ? [...keep].map((blob) => hexOf(blobName(keysOf(id), blob))) : [])
-      const unused = shouldContinue() ? old.filter(({ name }) => !kept.has(hexOf(name))) : []
+      const kept = new Set(old.length > 0 ? [...keep].map((blob) => blobName(keysOf(id), blob).toHex()) : [])
+      const unused = shouldContinue() ? old.filter(({ name }) => !kept.has(name.toHex())) : []
       if (unused.length > 0) await write(unused.map(({ name }) => removal(id, name)))
       return unused.length + (await files.sweep(did, keep, before, shouldContinue))
     },

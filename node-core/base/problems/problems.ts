@@ -8,7 +8,6 @@ import { type ProblemKindName, problemKinds, type UserProblem } from '../../cont
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLock } from '../../util/lock.ts'
 import { decodeStored, encodeStored } from '../../util/stored-value.ts'
 
@@ -65,8 +64,8 @@ export function createProblems({ reader, clock, keysOf, accountOf, write, onClos
     const entries: Entries = new Map()
     for (const { name, kind, since, sealed } of rows ?? []) {
       // A damaged row still says what kind of problem there is.
-      const details = attempt(() => decodeStored<UserProblem>(keysOf(id).sealer.open(placeOf(id, hexOf(name)), sealed)))
-      if (urgency.includes(kind)) entries.set(hexOf(name), { problem: { ...details, kind, since }, isStored: true })
+      const details = attempt(() => decodeStored<UserProblem>(keysOf(id).sealer.open(placeOf(id, name.toHex()), sealed)))
+      if (urgency.includes(kind)) entries.set(name.toHex(), { problem: { ...details, kind, since }, isStored: true })
     }
     accounts.set(id, entries)
     return entries
@@ -77,7 +76,7 @@ export function createProblems({ reader, clock, keysOf, accountOf, write, onClos
       const { id } = accountOf(account)
       return await work(accounts.get(id) ?? (await load(id)), id)
     }).catch((error: unknown) => void log(error))
-  const nameOf = (id: number, kind: string, subject: string): string => hexOf(keysOf(id).keyed('problem', `${kind}\0${subject}`))
+  const nameOf = (id: number, kind: string, subject: string): string => keysOf(id).keyed('problem', `${kind}\0${subject}`).toHex()
   const namesOf = (entries: Entries, kind: string): string[] =>
     [...entries].filter(([, { problem }]) => problem.kind === kind).map(([name]) => name)
   const reported: Problems['reported'] = async (account) =>

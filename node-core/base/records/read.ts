@@ -153,7 +153,7 @@ export function recordReader(source: RecordSource): RecordReader {
        ORDER BY p.sort ${order}, p.name ${order}, v.version`,
       [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1, account],
     )
-    const records = Map.groupBy(versions, ({ sort, name }) => `${sort}_${Buffer.from(name).toString('hex')}`)
+    const records = Map.groupBy(versions, ({ sort, name }) => `${sort}_${name.toHex()}`)
     const rows = [...records].slice(0, limit).map(([position, own]) => ({
       sort: own[0]?.sort ?? 0,
       cursor: position,

@@ -62,7 +62,7 @@ async function stateOf(node: Caller, signal: AbortSignal) {
   const { heads, merkleRoot, rebuilding = false } = await node.call('sync.heads', {}, signal)
   const { lacking, next } = await node.call('sync.fill', {}, signal)
   return {
-    merkleRoot: Buffer.from(merkleRoot).toString('hex'),
+    merkleRoot: merkleRoot.toHex(),
     events: heads.reduce((sum, { seq }) => sum + seq, 0),
     /** A node that is rebuilding lists nothing as lacking. */
     rebuilding,

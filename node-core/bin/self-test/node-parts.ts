@@ -59,7 +59,7 @@ export async function checkNode(checker: Checker, folder: string, page: string |
   await check('passphrase file', [], async () => {
     keychain = await openFileKeychain({
       directory: join(folder, 'keys'),
-      passphrase: Buffer.from(Buffer.from(random(16)).toString('hex')),
+      passphrase: Buffer.from(random(16).toHex()),
       random,
     })
     await keychain.set('self-test', random(32))

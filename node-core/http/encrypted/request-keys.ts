@@ -44,7 +44,7 @@ export function createRequestKeys(clock: Pick<Clock, 'now'>, maxRequests = MAX_R
       if (!entry || entry.seen.size >= maxRequests) throw new VivimError('conflict', 'The request key has expired.')
       const { encrypt, decrypt } = await entry.key.ciphers(encapsulated)
       const request = await readMessage(reader, requestHead, decrypt)
-      const id = Buffer.from(encapsulated).toString('base64')
+      const id = encapsulated.toBase64()
       if (entry.seen.has(id)) throw new VivimError('conflict', 'This request was already received.')
       entry.seen.add(id)
       return { request, encrypt }

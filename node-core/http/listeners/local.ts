@@ -40,7 +40,7 @@ export async function publishLocalAddress(config: LocalConfig, random: RandomByt
   if (config.platform === 'win32') {
     const file = pipeFile(config.dataDirectory)
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
-    await writeFile(file, `${process.pid}-${Buffer.from(random(16)).toString('hex')}`, { mode: 0o600 })
+    await writeFile(file, `${process.pid}-${random(16).toHex()}`, { mode: 0o600 })
   }
   return localAddress(config)
 }

@@ -6,7 +6,6 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { splitMessageId } from '../../contract/ids.ts'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import type { Handlers } from '../../contract/method.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { type Library, scoped, unitsOf, type VisibleConversation } from '../conversations/index.ts'
 import { aboutOf, pageOfExisting } from './listing.ts'
 import { conversationOf, type PartId, splitPartId, starred } from './star-records.ts'
@@ -28,7 +27,7 @@ export function starHandlers(
   /** Error: `not-found`. */
   async function textOf(shown: VisibleConversation, id: PartId): Promise<string> {
     const { message, index } = splitPartId(id)
-    const found = await library.message(await library.indexed(shown), hexOf(splitMessageId(message).message))
+    const found = await library.message(await library.indexed(shown), splitMessageId(message).message.toHex())
     const all = unitsOf(found.message)
     const units = index === undefined ? conclusionOf(all) : all.filter((unit) => unit.index === index)
     if (index !== undefined && units.length === 0) throw new VivimError('not-found')

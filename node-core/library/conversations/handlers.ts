@@ -5,7 +5,6 @@ import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type MessageId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { deleteConversations } from './deletion/deletion.ts'
 import { facetCounts } from './facets/facet-counts.ts'
 import { tagsOfMany } from './facets/tag-reads.ts'
@@ -45,7 +44,7 @@ export function libraryHandlers({
   const one = async (account: ScopedAccount, id: MessageId) => {
     const { conversation, message } = splitMessageId(id)
     const tree = await treeOf(account, conversation)
-    return { tree, ...(await library.message(tree, hexOf(message))) }
+    return { tree, ...(await library.message(tree, message.toHex())) }
   }
 
   return {
@@ -99,7 +98,7 @@ export function libraryHandlers({
     },
     async 'conversations.messages'({ conversation, leaf, cursor, limit, start }, call) {
       const tree = await treeOf(scoped(accountOf, call), conversation)
-      const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
+      const path = pathOf(tree, leaf && splitMessageId(leaf).message.toHex())
       const from = cursor ? positionOfCursor(path, cursor).at : start ? atMessage(path, start).at : 0
       const entries = path.slice(from, from + limit)
       const messages = await library.messagesAt(tree, entries)

@@ -7,7 +7,6 @@ import type { EventTarget } from '../../contract/events.ts'
 import { splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { ExportedPersonal } from '../../contract/library/export.ts'
 import { isOpen } from '../../contract/scope.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { splitPartId, starred as starredPassages } from '../bookmarks/index.ts'
 import type { AccountRef, ConversationTree, Library, TreeEntry } from '../conversations/index.ts'
 import { keptNotesHolder, loadStamps, openNote, type ScopedAccount, taggingsIn, textIn } from '../conversations/index.ts'
@@ -138,7 +137,7 @@ export async function personalOf(
   /** Undefined if the target message no longer exists. */
   const place = (target: Target | null): { message?: string; unit?: number } | undefined => {
     if (!target?.message) return {}
-    const message = providerIds.get(hexOf(target.message))
+    const message = providerIds.get(target.message.toHex())
     return message === undefined ? undefined : { message, ...(target.unit !== undefined && { unit: target.unit }) }
   }
   const tags = taggings.flatMap(({ target, tag }) => {
@@ -227,7 +226,7 @@ async function providerIdsOf(
   messages: MessageReader,
   targets: readonly (Target | null)[],
 ): Promise<Map<string, string>> {
-  const wanted = new Set(targets.flatMap((target) => (target?.message ? [hexOf(target.message)] : [])))
+  const wanted = new Set(targets.flatMap((target) => (target?.message ? [target.message.toHex()] : [])))
   const found = new Map<string, string>()
   const entries = tree.entries.filter(({ id }) => wanted.has(id))
   for await (const [entry, message] of messages.each(entries)) found.set(entry.id, message.id)

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { deletedName } from '../../contract/api/library/imports.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { ImportJobsDeps } from './job.ts'
 import { type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
 
@@ -37,9 +36,9 @@ export async function forgetDeleted(
   const keys = keysOf(account.id)
   const records = await importsIn(reader, account.id, keys, ['done', 'undone', 'erased'])
   const rows = await reader.all<{ import: Uint8Array; items: number }>(selectLeft, [account.id])
-  const left = new Map(rows.map((row) => [hexOf(row.import), row.items]))
+  const left = new Map(rows.map((row) => [row.import.toHex(), row.items]))
   for (const record of records) {
-    const cleaned = withoutNames(record, left.get(hexOf(record.id)) ?? 0)
+    const cleaned = withoutNames(record, left.get(record.id.toHex()) ?? 0)
     if (isDeepStrictEqual(cleaned, record)) continue
     if (record.download) await privateImports.renameDownload(account, record.id, cleaned.name)
     await write([putQuery(account.id, keys, cleaned)])

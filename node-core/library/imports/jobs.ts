@@ -4,7 +4,6 @@
  * visible content, unless it is a token's upload. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { finishRecord } from './final-report.ts'
 import { type ImportJobsDeps, type Job, type LiveProgress, notifyListeners, saveJob } from './job.ts'
@@ -103,7 +102,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       listeners: new Set(),
       progress: { phase: record.state, bytes: 0, totalBytes: null, conversations: 0, messages: 0, since: clock.monotonic() },
     }
-    live.set(hexOf(record.id), job)
+    live.set(record.id.toHex(), job)
     return job
   }
   const newRecord = (name: string, state: ImportRecord['state']): ImportRecord => ({
@@ -130,7 +129,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       release(job)
       throw error
     }
-    loose.delete(hexOf(job.record.id))
+    loose.delete(job.record.id.toHex())
     const behind = job.record.watched ? -1 : queue.findIndex(({ record }) => record.watched)
     queue.splice(behind === -1 ? queue.length : behind, 0, job)
     const running = current.get(job.account.id)?.job
@@ -156,12 +155,12 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
 
   /** Removes a job from the active set and notifies its listeners. */
   function release(job: Job): void {
-    live.delete(hexOf(job.record.id))
+    live.delete(job.record.id.toHex())
     notifyListeners(job)
   }
 
   async function released(job: Job): Promise<void> {
-    while (live.get(hexOf(job.record.id)) === job) await new Promise<void>((resolve) => job.listeners.add(resolve))
+    while (live.get(job.record.id.toHex()) === job) await new Promise<void>((resolve) => job.listeners.add(resolve))
   }
 
   function startJobs(): void {
@@ -178,7 +177,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     const left = await runOne(job)
     if (left === 'gave-way') await putBack(job)
     else {
-      if (left === 'loose') loose.set(hexOf(job.record.id), { account: id, record: job.record })
+      if (left === 'loose') loose.set(job.record.id.toHex(), { account: id, record: job.record })
       if (job.record.state === 'done' && !job.record.upload && !closing)
         for (const listener of doneListeners) listener(job.account, job.record)
       release(job)
@@ -195,9 +194,9 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   }
 
   const get: ImportJobs['get'] = async (account, id) => {
-    const job = live.get(hexOf(id))
+    const job = live.get(id.toHex())
     if (job && job.account.id === account.id) return { record: job.record, progress: job.isExtension ? null : job.progress }
-    const apart = loose.get(hexOf(id))
+    const apart = loose.get(id.toHex())
     if (apart?.account === account.id) return { record: apart.record, progress: null }
     const record = await findImport(reader, account.id, keysOf(account.id), id)
     if (!record) throw new VivimError('not-found')
@@ -245,7 +244,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       return job.record
     },
     extend: (account, id, paths) =>
-      exclusive(hexOf(id), async () => {
+      exclusive(id.toHex(), async () => {
         const found = await findImport(reader, account.id, keysOf(account.id), id)
         if (found?.state !== 'done' || (await parts.isUndone(account.id, id))) return undefined
         const record = { ...found, paths }
@@ -262,18 +261,18 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
           one.session === session &&
           (one.state === 'done' || one.state === 'failed') &&
           one.started <= started &&
-          hexOf(one.id) !== hexOf(id),
+          one.id.toHex() !== id.toHex(),
       )
       if (earlier.length > 0) await write(earlier.map((one) => deleteQuery(account, keysOf(account), one)))
     },
     async cancel(account, id) {
       const { record } = await get(account, id)
-      const job = live.get(hexOf(id))
+      const job = live.get(id.toHex())
       if (!job || job.isExtension) {
         if (record.state !== 'interrupted') return record
         const cancelled: ImportRecord = { ...record, state: 'cancelled' }
         await write([putQuery(account.id, keysOf(account.id), cancelled)])
-        loose.delete(hexOf(id))
+        loose.delete(id.toHex())
         return cancelled
       }
       job.cancelled = true
@@ -320,19 +319,19 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       return job.record
     },
     undo: (account, id) =>
-      exclusive(hexOf(id), async () => {
+      exclusive(id.toHex(), async () => {
         const { record } = await get(account, id)
         if (activeStates.includes(record.state)) throw new VivimError('import-running')
         if (record.state === 'undone' || record.state === 'erased') return record
         const undone: ImportRecord = { ...record, state: 'undone', staged: '' }
         await append(account.id, [{ type: 'imports.undone', parts: [{ import: id }] }])
         await write([putQuery(account.id, keysOf(account.id), undone)])
-        loose.delete(hexOf(id))
+        loose.delete(id.toHex())
         if (record.staged) await parts.staged.remove(account, record.staged)
         return undone
       }),
     async changed(id, signal) {
-      const job = live.get(hexOf(id))
+      const job = live.get(id.toHex())
       if (!job || signal.aborted) return false
       await new Promise<void>((resolve) => {
         const go = (): void => {

@@ -68,8 +68,7 @@ interface Row {
 }
 const columns = 'name, state, started, finished, conversations, messages, staged, sealed'
 const hashOf = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('import', id)
-const associatedData = (account: number, name: Uint8Array): string =>
-  `import/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string => `import/${account}/${name.toHex()}/sealed`
 
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {
@@ -79,7 +78,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
     associatedData(account, name),
     Buffer.from(
       JSON.stringify({
-        id: Buffer.from(record.id).toString('hex'),
+        id: record.id.toHex(),
         name: title,
         paths,
         within,

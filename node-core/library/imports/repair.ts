@@ -12,7 +12,6 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, fromBase32 } from '../../contract/ids.ts'
 import { isAgentSession, isSpecStory } from '../../contract/library/agent-sources.ts'
 import { snippet } from '../../contract/library/snippet.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import {
   type AccountRef,
@@ -116,7 +115,7 @@ export function createRepair(
       repairMessages,
     )
     const imports = await contributingImports(reader, account.id, local)
-    const placeOf = (id: Uint8Array): number => stamps.findLastIndex((stamp) => stamp.import === hexOf(id))
+    const placeOf = (id: Uint8Array): number => stamps.findLastIndex((stamp) => stamp.import === id.toHex())
     const [latest] = imports.sort((a, b) => placeOf(b) - placeOf(a))
     const spill = async (bytes: Uint8Array): Promise<string> => (await blobs.put(account.did, Readable.from([bytes]))).id
     const change = conversation && latest && (await correctionEvent(tree, conversation, latest, spill))

@@ -56,7 +56,7 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
     if (!message) return { target: whole, local }
     const { index: tree } = await library.indexed(shown)
     const key = splitMessageId(message).message
-    const entry = tree.entry(tree.find(Buffer.from(key).toString('hex')))
+    const entry = tree.entry(tree.find(key.toHex()))
     if (!entry || (index !== undefined && index >= entry.units)) throw new VivimError('not-found')
     return { target: { ...whole, message: key, ...(index !== undefined ? { unit: index } : {}) }, local }
   }

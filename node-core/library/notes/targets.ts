@@ -25,6 +25,6 @@ export function partsOf(id: TargetId): { conversation: ConversationId; message?:
 export function idOf({ conversation, message, unit }: EventTarget): TargetId {
   const whole = toBase32(conversation) as ConversationId
   if (!message) return whole
-  const inside = idOfEntry(whole, Buffer.from(message).toString('hex'))
+  const inside = idOfEntry(whole, message.toHex())
   return unit === undefined ? inside : unitIdOf(inside, unit)
 }

@@ -30,7 +30,7 @@ export async function editUnit(
   const { message, index } = splitUnitId(unit)
   const { conversation, message: key } = splitMessageId(message)
   const shown = await library.find(account, conversation)
-  const { message: content } = await library.message(await library.indexed(shown), Buffer.from(key).toString('hex'))
+  const { message: content } = await library.message(await library.indexed(shown), key.toHex())
   const found = unitsOf(content)[index]
   if (!found) throw new VivimError('not-found')
   const isWhole = isWholeKind(found.kind) || found.text === ''

@@ -2,7 +2,6 @@
 import type { Blame, BlameItem } from '../../contract/api/library/sessions.ts'
 import { type ConversationId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
 import { changesOf as changesOfCall, pairResults, toolUnitOf } from '../../text/tools/steps.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { type Library, unitsOf, type VisibleConversation } from '../conversations/index.ts'
 import { attribute, type Candidate, sharedNames, touchedLines, type Written, writtenBy } from './blame-match.ts'
 import type { SessionTurns } from './facts.ts'
@@ -44,7 +43,7 @@ export function createBlame(library: Library, { path, text, before, after }: Bla
 
   async function changesOf(shown: VisibleConversation, { edit }: Source): Promise<Written[]> {
     const { message: id, index } = splitUnitId(edit.unit)
-    const { message } = await library.message(await library.indexed(shown), hexOf(splitMessageId(id).message))
+    const { message } = await library.message(await library.indexed(shown), splitMessageId(id).message.toHex())
     const tools = message.parts.map(toolUnitOf)
     const call = tools[unitsOf(message)[index]?.part ?? -1]
     if (!call) return []

@@ -23,7 +23,7 @@ const signed = (account: string, manifest: string): Uint8Array => Buffer.from(`$
 
 export function signManifest(manifest: string, { account, device, grants, roots, key }: FileSigner): string {
   const value = signFor('share-file', signed(account, manifest), key)
-  return Buffer.from(encode({ account, device, grants, roots, value })).toString('base64')
+  return encode({ account, device, grants, roots, value }).toBase64()
 }
 
 /** The account whose device signed `manifest` and was authorized to share at `time`. Undefined if the signature is invalid. */

@@ -4,7 +4,6 @@ import { forkSchema } from '../../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../../contract/ids.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transaction } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { Authority } from '../authority.ts'
 import { type Chains, emptyChains } from '../chain.ts'
 import { eventAt } from '../digest-index.ts'
@@ -77,7 +76,7 @@ export async function loadChains(
     // A fork at sequence number 1 leaves an empty initial segment.
     if (seq === 0) continue
     chains.heads.set(chain, { seq, id: head, time, grant: authority.grants.get(did), closed: parents.has(id) })
-    chains.events.set(hexOf(head), { device: did, seq, time })
+    chains.events.set(head.toHex(), { device: did, seq, time })
   }
   return { owner: row.did, chains, devices, position, authority: { position: newest, authority } }
 }
@@ -110,9 +109,9 @@ export async function loadDependencies(
   const { events } = stored.chains
   const named = prev ? [...deps, { device: own, seq: number - 1, id: prev }] : deps
   for (const { device, seq, id } of type === 'device.forked' ? [...named, ...forkEvidence(first)] : named) {
-    if (events.get(hexOf(id))) continue
+    if (events.get(id.toHex())) continue
     for (const found of await eventsAt(tx, account, segmentsOf(stored, device), seq))
-      events.set(hexOf(found.id), { device, seq, time: [found.milliseconds, found.counter], followed: true })
+      events.set(found.id.toHex(), { device, seq, time: [found.milliseconds, found.counter], followed: true })
   }
 }
 

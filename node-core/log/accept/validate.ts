@@ -3,7 +3,6 @@ import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transaction } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { isEventValid } from '../authority.ts'
 import { advanceChain, checkNext, findPredecessor } from '../chain.ts'
 import { limits } from '../encoding/envelope.ts'
@@ -57,7 +56,7 @@ export async function validateIncoming(
   let forks = false
   try {
     const verified = proof.holds
-    if (verified && prev && known.length > 0 && chains.events.get(hexOf(prev)) === undefined)
+    if (verified && prev && known.length > 0 && chains.events.get(prev.toHex()) === undefined)
       return { event, code: 'event-fork', detail: 'Its predecessor differs from the stored event.' }
     forks = verified && envelope.owner === stored.owner && findPredecessor(chains, envelope).forks
     const carried =

@@ -6,7 +6,6 @@ import { attempt } from '../../contract/attempt.ts'
 import { erasedChunks } from '../../contract/events.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Transaction, Transactor } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { chunkKeyOf, chunkKeyRange, chunksOfAccount, insertChunk } from '../chunk-place.ts'
 import { decodeChunk, isIntact, openChunk } from '../encoding/chunk.ts'
 import { isSigned, parseEnvelope, type SignedEnvelope, verifyEnvelope } from '../encoding/envelope.ts'
@@ -134,7 +133,7 @@ async function checkChunk(
   let known: LostPart | undefined
   for (const projection of projections) known ??= await projection.describe?.(tx, account, chunk)
   // A lost row may have been erased or awaited before. A repair must not bring back what was deleted.
-  if (!row && !known && (await erased()).has(hexOf(digest))) return
+  if (!row && !known && (await erased()).has(digest.toHex())) return
   const place = [account, chunk]
   await tx.run('INSERT INTO chunk_name (account, chunk, digest) VALUES (?, ?, ?) ON CONFLICT DO NOTHING', [...place, digest])
   const awaited = await tx.run('INSERT INTO chunk_awaited (account, chunk) VALUES (?, ?) ON CONFLICT DO NOTHING', place)
@@ -156,6 +155,6 @@ async function erasedDigests(tx: Transaction, { account, sealer }: Scan): Promis
         ({ type, digest, sealed }) =>
           attempt(() => erasedChunks(type, decodeChunk(openChunk(account, digest, sealed, sealer)))) ?? [],
       )
-      .map(hexOf),
+      .map((digest) => digest.toHex()),
   )
 }

@@ -89,7 +89,7 @@ function decodeEnvelope(bytes: Uint8Array): { envelope: Envelope; sig: Uint8Arra
     return bad('deps')
   const link = (cid: unknown): Uint8Array => digestIn(cid) ?? bad('A link is not a CID of this log.')
   const digests = chunks.map(link)
-  if (new Set(digests.map((digest) => Buffer.from(digest).toString('hex'))).size < digests.length) return bad('chunks')
+  if (new Set(digests.map((digest) => digest.toHex())).size < digests.length) return bad('chunks')
   return {
     sig: signature,
     envelope: {

@@ -12,7 +12,6 @@ import { blobId, conversationId, did } from '../../contract/api/fields.ts'
 import { PIECE_BYTES, type SignedEvent } from '../../contract/api/sync.ts'
 import { DAY } from '../../contract/durations.ts'
 import { type Did, isBlobId } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { Pair } from './pairs.ts'
 import { IN_TRANSIT_MS } from './timing.ts'
 import { bytes, MAX_WANTED, type Update, type Wanted } from './update.ts'
@@ -65,13 +64,13 @@ export function createContent(context: ContextWith<'clock' | 'records' | 'storag
     { parts, files }: Wanted,
     mailedBefore: number,
   ): Promise<void> {
-    const listed = new Set([...owed.parts.map(hexOf), ...owed.files.map(({ blob }) => blob)])
+    const listed = new Set([...owed.parts.map((digest) => digest.toHex()), ...owed.files.map(({ blob }) => blob)])
     async function isDue(name: string): Promise<boolean> {
       if (listed.has(name)) return false
       listed.add(name)
       return ((await mailed.get(account, `${computer.device} ${name}`)) ?? 0) <= mailedBefore
     }
-    for (const part of parts) if (owed.parts.length < MAX_WANTED.parts && (await isDue(hexOf(part)))) owed.parts.push(part)
+    for (const part of parts) if (owed.parts.length < MAX_WANTED.parts && (await isDue(part.toHex()))) owed.parts.push(part)
     for (const file of files) if (owed.files.length < MAX_WANTED.files && (await isDue(file.blob))) owed.files.push(file)
   }
   const canSend = ({ state: { owed, uploaded } }: Pair): boolean =>
@@ -103,7 +102,7 @@ export function createContent(context: ContextWith<'clock' | 'records' | 'storag
         left.parts.shift()
         if (!part) continue
         load.parts.push(part)
-        names.push(hexOf(digest))
+        names.push(digest.toHex())
         size += part.length
       }
       // A conversation's parts go first, because they tell the recipient to expect its files.

@@ -12,7 +12,6 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
@@ -109,7 +108,7 @@ export function createFarewells(
       const task = lastTasks.get(stored.type)
       return (await task?.retry(task.schema.parse(stored.value))) ?? false
     }
-    const key = hexOf(name)
+    const key = name.toHex()
     let count = handedOver.get(key) ?? 0
     for (const envelope of stored.envelopes.slice(count)) {
       if (!(await handOver(parseCard(stored.card), envelope))) return false

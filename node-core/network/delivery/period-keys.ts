@@ -63,7 +63,7 @@ export function createPeriodKeys(context: ContextWith<'accountOf' | 'clock' | 'r
     const sql = `INSERT INTO period_key (account, name, expires, sealed) VALUES (?, ?, ?, ?)
       ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
     const rows = added.map((key) => {
-      const name = new Uint8Array(keysOf(id).keyed('period-key', Buffer.from(key.publicKey).toString('hex')))
+      const name = new Uint8Array(keysOf(id).keyed('period-key', key.publicKey.toHex()))
       const sealed = sealer.seal(deviceKey, `period_key/${account}`, toCbor(key))
       return { sql, parameters: [id, name, deletionTimeOf(key.period), sealed] }
     })

@@ -9,7 +9,6 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { addressOn } from '../../contract/mail.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { failureOf, type MailNetwork } from '../../ports/mail.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import { MAX_MAIL_BYTES } from './format.ts'
 import { activeOf, MAILBOXES, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
@@ -111,7 +110,7 @@ export function createProvision(
 
   const shuffled = (hosts: readonly string[]): string[] =>
     hosts
-      .map((host) => ({ host, rank: hexOf(random(4)) }))
+      .map((host) => ({ host, rank: random(4).toHex() }))
       .sort((a, b) => a.rank.localeCompare(b.rank))
       .map(({ host }) => host)
 
@@ -130,7 +129,7 @@ export function createProvision(
     setup.mailboxes.map((one) => (old.includes(one) ? { ...one, retired: clock.now() } : one))
 
   async function provision(before: Setup): Promise<void> {
-    const accountKey = hexOf((await delivery.card(account)).key)
+    const accountKey = (await delivery.card(account)).key.toHex()
     const { hosts, named } = deps.candidates()
     let setup = await withoutOldMailboxes(before)
     const key = setup.keys.find((one) => one.accountKey === accountKey) ?? { ...x25519Of(random(32)), accountKey }

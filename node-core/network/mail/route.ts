@@ -9,7 +9,6 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { MAX_BACKLOG_DELAY_MS } from '../../util/foreground.ts'
 import type { Batching, Mailboxes, TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
@@ -142,7 +141,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
     decrypt: async (cipherText) => network.decrypt(cipherText, (await readSetup(records(account))).keys),
     receive: async (item, arrived) =>
       item.kind === 'probe'
-        ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.(arrived)
+        ? probes.get(item.bytes.subarray(0, 16).toHex())?.(arrived)
         : item.kind !== 'computer' && item.kind !== 'mark' && receive(item, arrived),
     contactAddresses: async () => new Set((await delivery.contacts(account)).flatMap(({ mail }) => mail?.addresses ?? [])),
     onSkipped,
@@ -205,7 +204,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
     const key = (await readSetup(records(account))).keys[0]?.publicKey
     if (!link.inbox() || !key) return { host, problem: link.status().problem ?? 'unreachable' }
     const bytes = context.random(16)
-    const arrived = new Promise<boolean>((resolve) => probes.set(hexOf(bytes), () => resolve(true)))
+    const arrived = new Promise<boolean>((resolve) => probes.set(bytes.toHex(), () => resolve(true)))
     const waiting = new AbortController()
     try {
       const began = clock.monotonic()
@@ -220,7 +219,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       return { host, problem: reason === 'no-recipient' ? 'rejected' : reason }
     } finally {
       waiting.abort()
-      probes.delete(hexOf(bytes))
+      probes.delete(bytes.toHex())
     }
   }
 
@@ -272,8 +271,8 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       const key = (await readSetup(records(account))).keys[0]?.publicKey
       if (!link || !key) return
       const bytes = context.random(16)
-      probes.set(hexOf(bytes), (arrived) => {
-        probes.delete(hexOf(bytes))
+      probes.set(bytes.toHex(), (arrived) => {
+        probes.delete(bytes.toHex())
         delivery.noteTime(link.mailbox.host, arrived)
       })
       await uploader.upload([{ key, addresses: [link.mailbox.address] }], [{ kind: 'probe', bytes }], work.signal)

@@ -9,7 +9,6 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 import { type Item, MAX_ITEMS } from './format.ts'
@@ -149,7 +148,7 @@ export async function openSpool(
     const rank = rankOf(about)
     const counts = about.purpose === 'counts' ? about.stream : undefined
     lastTime = Math.max(clock.now(), lastTime + 1)
-    const spooled = { key: hexOf(context.random(12)), to: batch.to, item, time: lastTime, rank }
+    const spooled = { key: context.random(12).toHex(), to: batch.to, item, time: lastTime, rank }
     await stored.put(account, spooled.key, spooled)
     batch.dueAt = Math.min(batch.entries.length > 0 ? batch.dueAt : Infinity, clock.monotonic() + wait)
     const replaced = counts ? batch.entries.filter((entry) => entry.counts === counts) : []
@@ -195,4 +194,4 @@ export async function openSpool(
 const rankOfBatch = ({ entries }: Batch): number => Math.max(RANK.rest, ...entries.map(({ rank }) => rank))
 
 /** The addresses are part of the name, because anyone can put another person's key on a card. */
-const nameOf = ({ key, addresses }: Mailboxes): string => `${hexOf(key)} ${addresses.join()}`
+const nameOf = ({ key, addresses }: Mailboxes): string => `${key.toHex()} ${addresses.join()}`

@@ -8,7 +8,6 @@ import { time } from '../../contract/api/fields.ts'
 import type { MailProblem, MailStatus } from '../../contract/api/mail.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
@@ -45,11 +44,11 @@ export const MAILBOXES = 2
  * kept, and the home node then retires those that it does not need.
  */
 function mergeSetups(older: Setup, newer: Setup): Setup {
-  const known = new Set(older.keys.map(({ publicKey }) => hexOf(publicKey)))
+  const known = new Set(older.keys.map(({ publicKey }) => publicKey.toHex()))
   const mailboxes = new Map(older.mailboxes.map((one) => [one.address, one]))
   for (const one of newer.mailboxes) if (one.retired !== null || !mailboxes.has(one.address)) mailboxes.set(one.address, one)
   return {
-    keys: [...newer.keys.filter(({ publicKey }) => !known.has(hexOf(publicKey))), ...older.keys],
+    keys: [...newer.keys.filter(({ publicKey }) => !known.has(publicKey.toHex())), ...older.keys],
     mailboxes: [...mailboxes.values()],
   }
 }

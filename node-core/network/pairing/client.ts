@@ -4,7 +4,6 @@ import { decode, encode } from '@ipld/dag-cbor'
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { PeerAddress } from '../../ports/peer-transport.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { parseComputerLink } from './link.ts'
 import { type MailboxDeps, openTemporaryMailbox } from './temporary-mailbox.ts'
 import { type Answer, type Details, HOLD_MS, PIECE_BYTES, parsePiece, paths, type Request, sealRequest } from './wire.ts'
@@ -55,7 +54,7 @@ export async function openMailChannel(
 
   const requestOf = ({ body, ...question }: Question): Request => ({
     ...question,
-    id: hexOf(deps.random(16)),
+    id: deps.random(16).toHex(),
     secret,
     isNew,
     replyTo: mailbox.replyTo,

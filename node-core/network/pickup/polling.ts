@@ -70,7 +70,7 @@ export function startPolling(
   async function receive({ id, envelope }: Item): Promise<Result> {
     try {
       const reply = await delivery.receive(Buffer.from(envelope))
-      return { id, reply: reply && Buffer.from(reply).toString('base64') }
+      return { id, reply: reply?.toBase64() }
     } catch (error) {
       if (!mayRefuse(origin)) isFlooding = true
       // As at the HTTPS inbox, turning the network off must not make the sender give up.

@@ -43,7 +43,7 @@ export type Item = z.output<typeof batchSchema>['items'][number]
 
 export function signPoll(fields: Poll, key: KeyObject): string {
   const poll = JSON.stringify(fields)
-  return JSON.stringify({ poll, signature: Buffer.from(signFor('pickup', Buffer.from(poll), key)).toString('base64') })
+  return JSON.stringify({ poll, signature: signFor('pickup', Buffer.from(poll), key).toBase64() })
 }
 
 /** Errors: `bad-request`, `proof-invalid`, `envelope-expired`. */

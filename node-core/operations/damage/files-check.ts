@@ -9,7 +9,6 @@ import { listQuery } from '../../log/damage/rows.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 
 export interface FileCheckDeps {
   reader: Reader
@@ -63,7 +62,7 @@ export async function checkFile(
   await deps.writer.write([
     listQuery(account.id, {
       kind: 'file',
-      name: hexOf(name),
+      name: name.toHex(),
       pauses: 0,
       ...(await describeFile(deps.reader, account.id, keys, id)),
     }),

@@ -17,7 +17,6 @@ import type { ImportJobs } from '../../library/imports/index.ts'
 import { allDamage, damagedFiles, heldBy, openDamage, settlements } from '../../log/damage/rows.ts'
 import { openChunk } from '../../log/encoding/chunk.ts'
 import type { Blobs } from '../../ports/blobs.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLock } from '../../util/lock.ts'
 import type { DamageChecks } from './checks.ts'
 
@@ -110,9 +109,9 @@ export function repairHandlers(
       const rows = await openDamage(reader, account.id)
       const next = rows
         .flatMap((row) => heldBy(account.id, keysOf(account.id), row).imports ?? [])
-        .find((id) => !tried.has(hexOf(id)))
+        .find((id) => !tried.has(id.toHex()))
       if (!next) return
-      tried.add(hexOf(next))
+      tried.add(next.toHex())
       const { record } = (await jobs.get(account, next).catch(ignoreErrors('not-found'))) ?? {}
       if (!record) continue
       const { name, within, answer } = record

@@ -6,7 +6,6 @@ import { allDamage, type DamageRow, listQuery, openDamage, runQuery, unlistQuery
 import { updateDigestIndex } from '../../log/digest-index.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import { neverCopied, type Transaction, type Transactor, type Value } from '../../ports/storage.ts'
-import { hexOf } from '../../util/bytes.ts'
 
 const logTables = ['event', 'chunk']
 /** A rebuild fills these again. */
@@ -57,7 +56,7 @@ const sealedColumns: readonly SealedColumn[] = [
   },
 ]
 const BYTES_PER_STEP = 4 * 2 ** 20
-const textOf = (value: Value | undefined): string => (value instanceof Uint8Array ? hexOf(value) : String(value))
+const textOf = (value: Value | undefined): string => (value instanceof Uint8Array ? value.toHex() : String(value))
 
 async function listLostRows(tx: Transaction, account: number, table: string): Promise<void> {
   if (logTables.includes(table) || dispensable.includes(table)) return

@@ -3,7 +3,6 @@ import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import { DAY, MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import type { Mailboxes } from './mailboxes.ts'
@@ -33,7 +32,7 @@ export function createIdentities(deps: DeltaChatDeps, signal: AbortSignal) {
     time: ({ until }) => until,
     limits: () => ({ items: 20, bytes: Infinity }),
   })
-  const accountKeyOf = async (account: Did): Promise<string> => hexOf((await delivery.card(account)).key)
+  const accountKeyOf = async (account: Did): Promise<string> => (await delivery.card(account)).key.toHex()
 
   /** `isStrict` also counts a revocation after which the home node has yet to replace the account's key. */
   async function validIdentity(account: Did, isStrict: boolean): Promise<Identity | undefined> {

@@ -4,7 +4,6 @@ import { hash } from 'node:crypto'
 import { DAY, MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { PhoneLinks } from '../invites/index.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import type { Identities } from './identity.ts'
@@ -77,7 +76,7 @@ export function createLinks(
     await people.requireProfile(account)
     if (!mail.extra.isOn(account)) throw new VivimError('network-off', 'Delta Chat needs mailboxes, which are off on this node.')
     const expires = clock.now() + lifetime
-    const link = await issue(account, hexOf(random(12)), { ...terms, expires })
+    const link = await issue(account, random(12).toHex(), { ...terms, expires })
     if (!link) throw new VivimError('peer-unreachable', 'No mail relay gives out an address now.')
     return { link, expires }
   }

@@ -3,7 +3,6 @@ import { z } from 'zod'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defineMessage } from '../../network/delivery/index.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import { item } from './records.ts'
 
@@ -27,7 +26,7 @@ type Notice = Omit<z.output<typeof noticeMessage.schema>, 'id'>
 
 /** Queues a notice, and returns its Message-ID. */
 export function tell({ context, delivery }: DeltaChatDeps, batch: RecordBatch, account: Did, phone: Did, notice: Notice): string {
-  const id = `${hexOf(context.random(16))}@localhost`
+  const id = `${context.random(16).toHex()}@localhost`
   delivery.send(batch, account, noticeMessage, { ...notice, id }, [phone], { lasting: notice.deletes !== undefined })
   return id
 }

@@ -7,7 +7,6 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { hexOf } from '../../util/bytes.ts'
 import type { ThreadUpdate } from './messages.ts'
 
 const LIMITS = { items: 200, bytes: 4 * 1024 * 1024, age: 30 * DAY }
@@ -36,7 +35,7 @@ export function createEarlyUpdates(context: ContextWith<'clock' | 'random' | 'st
   return {
     async keep(account, from, update) {
       if (update.replies.length + update.deleted.length > 0 || update.outcome)
-        await cache.put(account, hexOf(context.random(16)), { from, update, time: context.clock.now() })
+        await cache.put(account, context.random(16).toHex(), { from, update, time: context.clock.now() })
     },
     list: async (account, post) => (await cache.list(account, { group: post, limit: LIMITS.items })).items.reverse(),
     async forget(account, post) {

@@ -19,7 +19,7 @@ export function formattedPage(
 ): Promise<RenderedPage> {
   const urls = content.attachments.map(({ mime }, index) => {
     const bytes = files[index]
-    return bytes && isImage(mime) ? fittedPhoto(`data:${mime};base64,${Buffer.from(bytes).toString('base64')}`, bytes) : null
+    return bytes && isImage(mime) ? fittedPhoto(`data:${mime};base64,${bytes.toBase64()}`, bytes) : null
   })
   const name = author?.name || author?.handle
   const byline = { published, author: name ? { name } : undefined }

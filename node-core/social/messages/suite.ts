@@ -21,7 +21,7 @@ export const suite: CiphersuiteImpl = {
   ...standard,
   signature: {
     keygen: standard.signature.keygen,
-    sign: async (key, data) => sign(data, signingKeys.memo(Buffer.from(key).toString('hex'))),
+    sign: async (key, data) => sign(data, signingKeys.memo(key.toHex())),
     verify: async (key, data, signature) => key.length === 32 && verify(data, signature, didOf(key)),
   },
   hpke: {

@@ -40,7 +40,7 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'shared
   function rowsOf(account: Did, scope: string) {
     const { id } = context.accountOf(account)
     const { keyed, sealer } = context.keysOf(id)
-    const place = (column: string, name: Uint8Array): string => `ledger/${account}/${Buffer.from(name).toString('hex')}/${column}`
+    const place = (column: string, name: Uint8Array): string => `ledger/${account}/${name.toHex()}/${column}`
     return {
       parameters: [id, new Uint8Array(keyed('ledger-scope', scope))],
       nameOf: (item: string) => new Uint8Array(keyed('ledger-item', `${scope}\0${item}`)),

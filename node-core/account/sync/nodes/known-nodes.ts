@@ -39,8 +39,7 @@ export interface KnownNode {
   readonly isPublished?: true
 }
 const content = z.object({ url: z.string(), instance: did, authority: z.instanceof(Uint8Array).optional() })
-const associatedDataOf = (account: number, name: Uint8Array): string =>
-  `other_node/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedDataOf = (account: number, name: Uint8Array): string => `other_node/${account}/${name.toHex()}/sealed`
 
 /** Errors: `seal-broken`. */
 export async function readNodes(reader: Reader, account: { id: number; sealer: Sealer }): Promise<KnownNode[]> {

@@ -12,7 +12,6 @@ import type { AccountKeys, KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { splitTextUpdate } from '../../../text/split.ts'
 import { textName } from '../../../text/update.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { findRow } from '../store/load.ts'
 import { KEPT_NOTES, mergeUpdates, noteName, openNote } from '../store/notes.ts'
 import { conversationHash } from '../store/rows.ts'
@@ -30,7 +29,7 @@ export async function keepUnseenNotes(
   const notes = writes.filter(({ edits }) => !edits)
   const seen = notes.some(({ created }) => created !== undefined) ? await compactedAfterSync(reader, account, keys) : undefined
   const changes: Change[] = []
-  for (const [id, parts] of Map.groupBy(notes, ({ note }) => hexOf(note))) {
+  for (const [id, parts] of Map.groupBy(notes, ({ note }) => note.toHex())) {
     const note = Uint8Array.from(hash('sha256', `vivim/v1/unseen-note\0${id}`, 'buffer').subarray(0, 16))
     const merged = parts.map(({ update }) => update).reduce(mergeUpdates)
     const copy = await reader.get<{ deleted: number }>('SELECT deleted FROM note WHERE account = ? AND name = ?', [
@@ -104,11 +103,11 @@ async function compactedAfterSync(reader: Reader, account: number, keys: Account
   }
   const deleted = new Set<string>()
   for await (const part of partsOf('library.conversation-deleted'))
-    for (const digest of erasedChunks('library.conversation-deleted', part)) deleted.add(hexOf(digest))
+    for (const digest of erasedChunks('library.conversation-deleted', part)) deleted.add(digest.toHex())
   const notes = new Set<string>()
   for await (const part of partsOf('library.note-compacted')) {
     const { note, chunks } = eventTypes['library.note-compacted'].parse(part)
-    if (chunks.some((digest) => deleted.has(hexOf(digest)))) notes.add(hexOf(note))
+    if (chunks.some((digest) => deleted.has(digest.toHex()))) notes.add(note.toHex())
   }
   return notes
 }

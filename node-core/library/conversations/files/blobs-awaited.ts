@@ -13,7 +13,6 @@ import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { documentsOf } from '../projection/documents.ts'
 import { storedContributionOf } from '../store/content.ts'
 import { loadState, rowAt } from '../store/load.ts'
@@ -51,9 +50,9 @@ export async function applyArrived(
   await tx.run(
     `INSERT INTO search_outdated (account, conversation) SELECT c.account, c.id FROM damage g
      JOIN conversation c ON c.account = g.account AND c.name = g.conversation WHERE g.account = ? AND g.name = ? ON CONFLICT DO NOTHING`,
-    [account, hexOf(name)],
+    [account, name.toHex()],
   )
-  await runQuery(tx, unlistQuery(account, { kind: 'file', name: hexOf(name) }))
+  await runQuery(tx, unlistQuery(account, { kind: 'file', name: name.toHex() }))
   if (unread.length === 0) return
   const message = decode<Message>(await readBlob(owner, id))
   for (const [local, ordinal] of unread) {

@@ -7,7 +7,6 @@ import { decode } from '@ipld/dag-cbor'
 import type { Conversation, JsonObject } from '../../../contract/content.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { Growth } from '../../../ports/intake.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { conversationIdFor } from '../ids.ts'
 import type { ConversationState, FieldName, Fields } from '../rules.ts'
 import { stampFrom } from '../store/load.ts'
@@ -56,7 +55,7 @@ export async function prepareGrowth(context: PrepareContext, growth: Growth): Pr
   const base = { state, stampOf: stampFrom(stamps), titleBefore: viewOf(state).title, shown: true, firstN: contributions }
   return {
     vouches,
-    stored: { local, tag: hexOf(fingerprint) },
+    stored: { local, tag: fingerprint.toHex() },
     additions: buildPrepared(context, updated, delta, base, { local, base: version, replaces: null, incarnation, fingerprint }),
   }
 }

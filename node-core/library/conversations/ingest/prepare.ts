@@ -11,7 +11,6 @@ import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { StoredVersion } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { importedFacets } from '../facets/facets.ts'
 import { blobsIn } from '../files/blob-uses.ts'
 import { conversationIdFor } from '../ids.ts'
@@ -64,7 +63,7 @@ export interface ExistingConversation {
 
 /** Changes whenever a conversation's imported content does. */
 export const contentTag = ({ fingerprint, version }: Pick<ExistingConversation, 'fingerprint' | 'version'>): string =>
-  fingerprint ? hexOf(fingerprint) : String(version)
+  fingerprint ? fingerprint.toHex() : String(version)
 
 /** The data to store for one conversation. */
 export interface Prepared {
@@ -115,7 +114,7 @@ export async function prepareConversation(context: PrepareContext, conversation:
   // Include the id so that identical conversations get different fingerprints.
   const fingerprint = keys.keyed('fingerprint', Buffer.concat([id, encoded.fingerprint]))
   const empty = emptyState(id, conversation.source, conversation.key)
-  const tag = hexOf(fingerprint)
+  const tag = fingerprint.toHex()
   if (!existing || existing.gone) {
     const additions = await prepareNew(context, encoded, empty, existing, fingerprint)
     return { additions, stored: { local: additions.prepared.local, tag } }

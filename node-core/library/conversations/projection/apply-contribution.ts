@@ -7,7 +7,6 @@ import { sources } from '../../../contract/content.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import { type Did, isBlobId } from '../../../contract/ids.ts'
 import type { StoredEvent, StoredPart } from '../../../log/projection.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { importedFacets, writeFacets } from '../facets/facets.ts'
 import { addBlobUses, blobsIn } from '../files/blob-uses.ts'
 import { outcomes } from '../ingest/prepared.ts'
@@ -43,7 +42,7 @@ export function groupParts(parts: readonly DecodedPart[]): DecodedPart[][] {
   const runs = new Map<string, DecodedPart[]>()
   for (const one of parts) {
     const { conversation, incarnation, import: importId } = one.contribution
-    const key = `${hexOf(conversation)}/${incarnation}/${hexOf(importId)}`
+    const key = `${conversation.toHex()}/${incarnation}/${importId.toHex()}`
     const run = runs.get(key)
     if (run) run.push(one)
     else runs.set(key, [one])

@@ -3,7 +3,6 @@ import { VivimError } from '../../../contract/errors.ts'
 import { eventTypes, type PartOf } from '../../../contract/events.ts'
 import { chunksByDigest } from '../../../log/digest-index.ts'
 import type { StoredPart } from '../../../log/projection.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { emptyState, mergeEdit } from '../rules.ts'
 import { findRow, loadState } from '../store/load.ts'
 import { conversationHash, rowOf } from '../store/rows.ts'
@@ -79,9 +78,9 @@ export const REQUIRE_ALL_CHUNKS = 'whole'
 
 /** Rejects a tombstone that misses chunks added since it was built. They would otherwise stay on disk. */
 async function assertAllChunksListed({ tx, event }: ApplyContext, local: number): Promise<void> {
-  const named = new Set(event.parts.flatMap((part) => deletion.parse(part.value()).chunks.map(hexOf)))
+  const named = new Set(event.parts.flatMap((part) => deletion.parse(part.value()).chunks.map((digest) => digest.toHex())))
   for (const { digest } of await digestsOf(tx, event.account, local)) {
-    if (!named.has(hexOf(digest))) throw new VivimError('conflict', 'The conversation changed while it was being deleted.')
+    if (!named.has(digest.toHex())) throw new VivimError('conflict', 'The conversation changed while it was being deleted.')
   }
 }
 const deletion = eventTypes['library.conversation-deleted']

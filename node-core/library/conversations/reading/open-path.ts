@@ -3,7 +3,6 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Message } from '../../../contract/content.ts'
 import { type MessageId, splitMessageId } from '../../../contract/ids.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { atMessage, leafOf } from './pages.ts'
 import { pathOf } from './paths.ts'
 import type { Library, VisibleConversation } from './read.ts'
@@ -36,7 +35,7 @@ const ANSWER_WITHIN = 12
 export async function pathIn(library: Library, shown: VisibleConversation, through?: MessageId): Promise<OpenPath> {
   const { account, id: conversation } = shown
   const tree = await library.indexed(shown)
-  const path = pathOf(tree, through && hexOf(splitMessageId(through).message))
+  const path = pathOf(tree, through && splitMessageId(through).message.toHex())
   const leaf = leafOf(conversation, path)
 
   async function messages(from = 0, to = path.length): Promise<PathMessage[]> {

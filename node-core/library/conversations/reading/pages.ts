@@ -2,7 +2,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { unitsOf } from '../text/units.ts'
 import { move, type PathPosition } from './paths.ts'
 import type { IndexedConversation, Library } from './read.ts'
@@ -57,7 +56,7 @@ export async function versionsFrom(
 
 /** Position of a message on a path. Error: `not-found`. */
 export function atMessage(path: NodeList, id: MessageId): PathPosition {
-  const at = path.indexOf(hexOf(splitMessageId(id).message))
+  const at = path.indexOf(splitMessageId(id).message.toHex())
   if (at === -1) throw new VivimError('not-found', 'start is not on this path.')
   return { at, unit: 0 }
 }

@@ -4,7 +4,6 @@ import type { conversations } from '../../../contract/api/library/conversations.
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { splitMessageId } from '../../../contract/ids.ts'
 import type { Encoded, Handlers } from '../../../contract/method.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { type ScopedAccount, scoped } from '../reading/scoped.ts'
 import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
@@ -60,7 +59,7 @@ export function pathHandlers({
         conversation,
         `${leaf ?? ''}/${cursor ?? ''}/${at ?? ''}/${start ?? ''}/${limit}/${JSON.stringify(document)}`,
         async (tree) => {
-          const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
+          const path = pathOf(tree, leaf && splitMessageId(leaf).message.toHex())
           const from = cursor
             ? positionOfCursor(path, cursor)
             : at !== undefined
@@ -83,7 +82,7 @@ export function pathHandlers({
       ),
     'conversations.outline': ({ conversation, leaf, cursor, limit }, call) =>
       kept(scoped(accountOf, call), conversation, `outline/${leaf ?? ''}/${cursor ?? ''}/${limit}`, async (tree) => {
-        const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
+        const path = pathOf(tree, leaf && splitMessageId(leaf).message.toHex())
         return outlineOf(library, tree, path, cursor ? positionOfCursor(path, cursor) : beginning, limit)
       }),
   }

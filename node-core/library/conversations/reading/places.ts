@@ -1,6 +1,5 @@
 /** Places in a conversation that stay usable after it changes. Pure. */
 import { type MessageId, splitMessageId, splitUnitId, type UnitId, unitIdOf } from '../../../contract/ids.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { leafOf } from './pages.ts'
 import { move, pathOf } from './paths.ts'
 import type { IndexedConversation } from './read.ts'
@@ -16,7 +15,7 @@ export interface Place {
   total: number
 }
 
-const entryId = (message: MessageId): string => hexOf(splitMessageId(message).message)
+const entryId = (message: MessageId): string => splitMessageId(message).message.toHex()
 
 /** The unit at `wanted` on a path, or its last one. Undefined if it has none. Error: `not-found` for an unknown `leaf`. */
 export function placeAt(tree: IndexedConversation, leaf: MessageId | undefined, wanted: number): Place | undefined {

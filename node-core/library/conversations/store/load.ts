@@ -2,7 +2,6 @@
 import { type Source, sources } from '../../../contract/content.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import type { ConversationState, Stamp } from '../rules.ts'
 import { type ConversationRow, type Head, openHead, openTree, stateOf } from './rows.ts'
 
@@ -62,7 +61,7 @@ export const stampOf = ({ updated, milliseconds, counter, device, import: import
   updated,
   time: [milliseconds, counter],
   device,
-  import: hexOf(importId),
+  import: importId.toHex(),
 })
 
 /** Loads stamps, keyed by contribution number. */

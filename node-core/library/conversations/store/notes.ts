@@ -29,8 +29,7 @@ export interface NoteState {
 export const KEPT_NOTES = new Uint8Array(16)
 
 const TEXT = textName
-const associatedData = (account: number, name: Uint8Array): string =>
-  `note/${account}/${Buffer.from(name).toString('hex')}/sealed`
+const associatedData = (account: number, name: Uint8Array): string => `note/${account}/${name.toHex()}/sealed`
 
 export const noteName = (keys: AccountKeys, id: Uint8Array): Uint8Array => keys.keyed('note', id)
 export const sealNote = (account: number, keys: AccountKeys, name: Uint8Array, note: NoteState): Uint8Array =>

@@ -55,7 +55,7 @@ type Tree = Pick<ConversationState, 'entries' | 'blobs' | 'parents'>
 const LARGE_TREE_BYTES = 256 * 1024
 
 const associatedData = (account: number, name: Uint8Array) => {
-  const hex = Buffer.from(name).toString('hex')
+  const hex = name.toHex()
   return { head: `conversation/${account}/${hex}/head`, tree: `conversation/${account}/${hex}/tree` }
 }
 

@@ -4,7 +4,6 @@ import type { UnknownShape } from '../../../contract/library/not-understood.ts'
 import type { StoredVersion } from '../../../ports/intake.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { contentTag, type StoredRow, states } from '../../conversations/index.ts'
 import type { Links } from '../formats/format.ts'
 import type { ConversationCounts } from '../rules.ts'
@@ -55,7 +54,7 @@ const upsert = `INSERT INTO imported_session (account, name, conversation, seale
 
 export function sessionRecords({ account, reader, keys, write, version }: Deps): SessionRecords {
   const nameOf = (path = ''): Uint8Array => keys.keyed('imported-session', path)
-  const associatedData = (name: Uint8Array): string => `imported_session/${account}/${hexOf(name)}/sealed`
+  const associatedData = (name: Uint8Array): string => `imported_session/${account}/${name.toHex()}/sealed`
   return {
     async find(path) {
       const name = nameOf(path)

@@ -8,7 +8,6 @@ import type { Conversation, Message, Part } from '../../../contract/content.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import { isAgentSession } from '../../../contract/library/agent-sources.ts'
 import { findInjected } from '../../../text/injected.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import {
   conversationHash,
   conversationIdFor,
@@ -40,7 +39,7 @@ async function annotatedMessages({ account, reader, keys }: PromptKeeperDeps, lo
   ]
   const units = new Map<string, number[]>()
   for (const { target } of annotations)
-    if (target?.message && target.unit !== undefined) units.getOrInsert(hexOf(target.message), []).push(target.unit)
+    if (target?.message && target.unit !== undefined) units.getOrInsert(target.message.toHex(), []).push(target.unit)
   return units
 }
 

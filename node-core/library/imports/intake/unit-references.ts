@@ -2,7 +2,6 @@
 import { z } from 'zod'
 import { createRecords, defineCollection, lastWriter } from '../../../base/records/index.ts'
 import { fromBase32, unitPattern } from '../../../contract/ids.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { starred } from '../../bookmarks/index.ts'
 import type { AnnotationDeps } from './annotations.ts'
 
@@ -37,7 +36,7 @@ export async function unitReferences({ account, reader, keys }: AnnotationDeps):
   for (const id of named.filter((one) => unitPattern.test(one))) {
     const [conversation = '', message = '', unit] = id.split('-')
     const own = found.getOrInsert(conversation, [])
-    own.push({ message: hexOf(fromBase32(message)), unit: Number(unit) })
+    own.push({ message: fromBase32(message).toHex(), unit: Number(unit) })
   }
   return found
 }

@@ -8,7 +8,6 @@ import type { ErrorCode } from '../../../contract/errors.ts'
 import { catalogue } from '../../../contract/errors.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { defineMigration } from '../../../util/define-migration.ts'
 import type { FolderKind } from './rules.ts'
 
@@ -61,18 +60,18 @@ export interface Owner {
 const folderContent = z.object({ path: z.string(), kind: z.enum(['sessions', 'exports']) })
 const fault = z.object({ path: z.string(), code: z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]]) })
 const nameOf = ({ keys }: Owner, path: string): Uint8Array => keys.keyed('watched-folder', path)
-const folderAssociatedData = (account: number, name: Uint8Array): string => `watched_folder/${account}/${hexOf(name)}/sealed`
+const folderAssociatedData = (account: number, name: Uint8Array): string => `watched_folder/${account}/${name.toHex()}/sealed`
 const failureAssociatedData = (account: number, folder: Uint8Array, file: Uint8Array): string =>
-  `watched_file/${account}/${hexOf(folder)}/${hexOf(file)}/sealed`
+  `watched_file/${account}/${folder.toHex()}/${file.toHex()}/sealed`
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 const parse = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString())
 
 /** Returns the hex-encoded keyed hash of a file's path. */
 export const filePathHash = ({ keys }: Owner, folder: string, path: string): string =>
-  hexOf(keys.keyed('watched-file', `${folder}\0${path}`))
+  keys.keyed('watched-file', `${folder}\0${path}`).toHex()
 /** Returns the hex-encoded keyed hash of a file's metadata. */
 export const fileStateHash = ({ keys }: Owner, name: string, state: string): string =>
-  hexOf(keys.keyed('watched-state', `${name}/${state}`))
+  keys.keyed('watched-state', `${name}/${state}`).toHex()
 
 /** Oldest first. Error: `seal-broken`. */
 export async function readFolders(reader: Reader, owner: Owner): Promise<StoredFolder[]> {
@@ -112,8 +111,8 @@ export async function readFiles(reader: Reader, owner: Owner, folder: string): P
     [owner.id, name],
   )
   for await (const { file, state, outcome, sealed } of rows)
-    files.set(hexOf(file), {
-      state: hexOf(state),
+    files.set(file.toHex(), {
+      state: state.toHex(),
       outcome: outcomes[outcome] ?? 'passed',
       ...(sealed && { fault: fault.parse(parse(owner.keys.sealer.open(failureAssociatedData(owner.id, name, file), sealed))) }),
     })

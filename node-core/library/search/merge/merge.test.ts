@@ -4,7 +4,6 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Reader, Transactor } from '../../../ports/storage.ts'
 import { parseQuery } from '../../../text/search/query.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { account, append, random, remove, sealer } from '../index.fixture.ts'
 import { searchIndex } from '../matching/search.ts'
 import { clearAccount } from '../projection.ts'
@@ -171,7 +170,7 @@ describe('a merge of index segments', () => {
       )
       return rows
         .map(({ segment, n, sealed }) =>
-          Buffer.from(sealer.open(blockAad(account, hexOf(segment), n), sealed)).toString('latin1'),
+          Buffer.from(sealer.open(blockAad(account, segment.toHex(), n), sealed)).toString('latin1'),
         )
         .join('\n')
     }

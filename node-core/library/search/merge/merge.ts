@@ -8,7 +8,6 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Transaction, Transactor } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { type Deletion, markDeleted, noneDeleted, readDeletions } from '../segments/deletions.ts'
 import { blockAad, blockNumber, type EmitBlock, headerBlock } from '../segments/format.ts'
 import { blockLoader, openSegment } from '../segments/open-segment.ts'
@@ -212,7 +211,7 @@ class PendingBlocks {
 
   add(output: Output, number: number, bytes: Uint8Array): void {
     const { sealer, account } = this.#merger
-    const sealed = sealer.seal(blockAad(account, hexOf(output.id), number), bytes)
+    const sealed = sealer.seal(blockAad(account, output.id.toHex(), number), bytes)
     this.#blocks.push({ id: output.id, number, sealed })
     this.bytes += sealed.length
     output.bytes += sealed.length

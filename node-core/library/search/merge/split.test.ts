@@ -5,7 +5,6 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Transactor } from '../../../ports/storage.ts'
 import { parseQuery } from '../../../text/search/query.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { account, append, arbitraries, random, remove, sealer } from '../index.fixture.ts'
 import { searchIndex } from '../matching/search.ts'
 import { BlockCache } from '../segments/cache.ts'
@@ -105,14 +104,14 @@ it.each([4, 40])('purges a chat from %i segments by rewriting one, in at most ei
   await using storage = await open()
   await append(storage, chats(2 * count))
   await mergeAll(storage, { maxDocuments: 4 })
-  const before = new Set((await segmentsOf(storage)).map(({ id }) => hexOf(id)))
+  const before = new Set((await segmentsOf(storage)).map(({ id }) => id.toHex()))
   await remove(storage, 3, 'all')
   let transactions = 0
   await mergeAll(
     watched(storage, () => transactions++),
     { maxDocuments: 4, purge: true },
   )
-  expect((await segmentsOf(storage)).filter(({ id }) => !before.has(hexOf(id)))).toMatchObject([{ documents: 2 }])
+  expect((await segmentsOf(storage)).filter(({ id }) => !before.has(id.toHex()))).toMatchObject([{ documents: 2 }])
   expect(transactions).toBeLessThanOrEqual(8)
   expect(await storage.all('SELECT * FROM search_deleted')).toEqual([])
 })

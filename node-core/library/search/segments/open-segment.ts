@@ -6,7 +6,6 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { type LiveSegment, selectBlock } from '../tables.ts'
 import { DocumentBlock, documentsPerBlock } from './columns.ts'
 import { blockFor, findInBlock, type TermEntry } from './dictionary.ts'
@@ -26,7 +25,7 @@ export type LoadBlock = (number: number) => Uint8Array | Promise<Uint8Array>
 
 /** Creates a loader that reads a segment's blocks from storage. */
 export function blockLoader(reader: Reader, sealer: Sealer, account: number, id: Uint8Array): LoadBlock {
-  const hex = hexOf(id)
+  const hex = id.toHex()
   return async (number) => {
     const row = await reader.get<{ sealed: Uint8Array }>(selectBlock, [account, id, number])
     if (!row) throw new VivimError('conflict', 'The segment was merged.')

@@ -3,7 +3,6 @@ import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import { Tokenizer } from '../../../text/search/tokenize.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { blockAad, blockNumber, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
 
@@ -62,7 +61,7 @@ export function prepareSegment(
 
 function seal(builder: SegmentBuilder, sealer: Sealer, random: RandomBytes, account: number): PreparedSegment {
   const id = random(16)
-  const hex = hexOf(id)
+  const hex = id.toHex()
   const blocks: PreparedSegment['blocks'] = []
   const add = (number: number, bytes: Uint8Array) => {
     blocks.push({ number, sealed: sealer.seal(blockAad(account, hex, number), bytes) })

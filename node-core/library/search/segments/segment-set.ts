@@ -1,7 +1,6 @@
 /** An account's current live segments, backed by a shared block cache. */
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { hexOf } from '../../../util/bytes.ts'
 import { type LiveSegment, selectLive, selectVersion } from '../tables.ts'
 import type { BlockCache } from './cache.ts'
 import { DeletionMarks } from './deletions.ts'
@@ -94,7 +93,7 @@ export class SegmentSet {
   }
 
   #key(row: LiveSegment): string {
-    return `${this.#parts.account}/${hexOf(row.id)}`
+    return `${this.#parts.account}/${row.id.toHex()}`
   }
 
   async #open(missing: readonly KeyedRow[]): Promise<Map<string, OpenSegment>> {
@@ -104,14 +103,14 @@ export class SegmentSet {
       opened.set(key, segment)
       cache.set(key, segment, { size: segment.bytes })
     }
-    const byHex = new Map(missing.map((one) => [hexOf(one.row.id), one]))
+    const byHex = new Map(missing.map((one) => [one.row.id.toHex(), one]))
     for (let at = 0; at + HEADERS_PER_QUERY <= missing.length; at += HEADERS_PER_QUERY) {
       const ids = missing.slice(at, at + HEADERS_PER_QUERY).map(({ row }) => row.id)
       for (const { segment, sealed } of await reader.all<{ segment: Uint8Array; sealed: Uint8Array }>(selectHeaders, [
         account,
         ...ids,
       ])) {
-        const hex = hexOf(segment)
+        const hex = segment.toHex()
         const one = byHex.get(hex)
         if (!one) continue
         const bytes = sealer.open(blockAad(account, hex, headerBlock), sealed)

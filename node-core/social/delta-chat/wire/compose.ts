@@ -28,12 +28,7 @@ export interface Parties {
 const QUOTE_LENGTH = 120
 const LINK_NAME_LENGTH = 25
 
-const base64 = (bytes: Uint8Array, separator: string): string =>
-  (
-    Buffer.from(bytes)
-      .toString('base64')
-      .match(/.{1,72}/g) ?? []
-  ).join(separator)
+const base64 = (bytes: Uint8Array, separator: string): string => (bytes.toBase64().match(/.{1,72}/g) ?? []).join(separator)
 const keyField = (address: string, key: Uint8Array): string => `addr=${address}; keydata=${base64(key, '\r\n ')}`
 const oneLine = (text: string): string =>
   text

@@ -166,7 +166,7 @@ export async function open(binaryMessage: Uint8Array, own: PrivateKey, passwords
     const issuer = signature?.packets[0]?.issuerFingerprint
     return {
       plain: data,
-      signer: issuer ? Buffer.from(issuer).toString('hex').toUpperCase() : undefined,
+      signer: issuer ? issuer.toHex().toUpperCase() : undefined,
       async verify(binaryKey) {
         if (!signature) throw new Refusal('unsigned')
         try {

@@ -55,7 +55,7 @@ export async function writeInviteFile(
   const { content, files, highlight } = await deps.openPackage(account, { id, author: account }, snapshot.package)
   const { name, handle } = await deps.people.requireProfile(account)
   const digest = fileDigestOf(key, splitFacts(content).content)
-  const statement = Buffer.from(await deps.delivery.sign(account, fileStatement, digest)).toString('base64')
+  const statement = (await deps.delivery.sign(account, fileStatement, digest)).toBase64()
   const plain = await writeShareFile(
     { content, files, highlight, author: { name, handle }, published: deps.context.clock.now() },
     {

@@ -42,7 +42,7 @@ export async function writePage(
   const urls = content.attachments.map(({ mime }, index) =>
     apart?.has(index)
       ? null
-      : `data:${isImage(mime) ? mime : 'application/octet-stream'};base64,${Buffer.from(files[index] ?? []).toString('base64')}`,
+      : `data:${isImage(mime) ? mime : 'application/octet-stream'};base64,${files[index]?.toBase64() ?? ''}`,
   )
   const name = author && (author.name || author.handle)
   const highlight = highlightIn(content, range)

@@ -28,7 +28,7 @@ async function readFile(file: ExportFile, context: FormatContext): Promise<Impor
   const { content, files, author, published, signer } = share
   const attachments: Part[] = []
   for (const [index, { name, mime, kind, alt }] of content.attachments.entries())
-    attachments.push(await embedded(Buffer.from(files[index] ?? []).toString('base64'), { name, mime, kind, text: alt }, context))
+    attachments.push(await embedded(files[index]?.toBase64() ?? '', { name, mime, kind, text: alt }, context))
   // The verdict comes first, because the file's writer chose the name.
   const verdict = signer ? `Signature verified: ${signer}` : 'This file is not signed, so its author is not verified.'
   const credit = author && escapeMarkdown(`Shared by ${author.name} (@${author.handle})`.replace(/\s+/g, ' '))
