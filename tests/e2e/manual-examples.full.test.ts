@@ -29,7 +29,7 @@ const normalized = (text: string) =>
     .trim()
 
 function patternOf(output: string): RegExp {
-  const parts = output.split('…').map((part) => normalized(part).replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  const parts = output.split('…').map((part) => RegExp.escape(normalized(part)))
   return new RegExp(`^${parts.join('.*')}$`)
 }
 

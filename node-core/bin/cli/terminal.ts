@@ -1,5 +1,6 @@
 /** Terminal I/O for commands. Results go to stdout; status messages and prompts go to stderr. */
 import type { Readable, Writable } from 'node:stream'
+import { styleText } from 'node:util'
 import { bidiControls } from './format.ts'
 import { createProgress, type Progress } from './progress.ts'
 import { askHidden, askLine, type Keyboard } from './prompt.ts'
@@ -67,8 +68,8 @@ export function createTerminal(
     printJson: (value) => void output.write(`${escapeBidi(JSON.stringify(value, null, shown ? 2 : undefined))}\n`),
     say: (line) => void errors.write(`${line.replaceAll(bidiControls, '')}\n`),
     report: (value, line) => (json ? terminal.printJson(value) : terminal.say(line)),
-    bold: (text) => (styled ? `\x1b[1m${text}\x1b[22m` : text),
-    dim: (text) => (styled ? `\x1b[2m${text}\x1b[22m` : text),
+    bold: (text) => (styled ? styleText('bold', text, { validateStream: false }) : text),
+    dim: (text) => (styled ? styleText('dim', text, { validateStream: false }) : text),
     progress: () => createProgress(errors, { animated, silent: json && !animated, monotonic }),
     ask: (question, signal) => askLine(keyboard, question, signal),
     askHidden: (question, signal) => askHidden(keyboard, question, signal),

@@ -13,7 +13,7 @@ import { findDetails } from './details.ts'
 import { betweenTags, findOtherSpellings } from './displayed.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
 import { findSecrets } from './secrets.ts'
-import { coveredBy, disjoint, literal, type Span } from './spans.ts'
+import { coveredBy, disjoint, type Span } from './spans.ts'
 import { findVendorTokens } from './tokens.ts'
 
 export interface DetectOptions extends PeopleOptions {
@@ -34,7 +34,12 @@ const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions(
 const mayStay: readonly Span['kind'][] = ['word', 'document', 'uncertain']
 
 const phraseSource = (phrase: string): string =>
-  literal(phrase.normalize().replaceAll(/[\u2010\u2011]/g, '-')).replaceAll(/\s+/g, '\\s+')
+  phrase
+    .normalize()
+    .replaceAll(/[\u2010\u2011]/g, '-')
+    .split(/\s+/)
+    .map(RegExp.escape)
+    .join('\\s+')
 const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
 
 /** Includes overlapping matches. In a text that repeats itself, an earlier match would otherwise leave the selected one in view. */
@@ -100,7 +105,8 @@ export async function detect(
   const spans = [...inSource, ...split, ...respelled.filter((span) => span.kind === 'custom' || !isFound(span))].map(read.source)
   const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
   // Text that was selected in a preview is spelled as in the source, with its escapes.
-  const asSelected = text === source ? [] : redact.flatMap((phrase) => phraseSpans(source, new RegExp(literal(phrase), 'g')))
+  const asSelected =
+    text === source ? [] : redact.flatMap((phrase) => phraseSpans(source, new RegExp(RegExp.escape(phrase), 'g')))
   const paths = decodePaths(written.text)
   const homes = findHomes(paths.text, options.known?.login).map(paths.source)
   return { spans: [...[...spans, ...undecoded, ...homes].map(written.source), ...asSelected], scans }

@@ -63,7 +63,6 @@ export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecAr
 }
 
 export const before = (text: string, at: number, length: number): string => text.slice(Math.max(0, at - length), at)
-export const literal = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 /** A pattern's alternatives, written with white space between them. */
 export const anyOf = (list: string): string => `(?:${list.trim().split(/\s+/).join('|')})`
 

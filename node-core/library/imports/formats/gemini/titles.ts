@@ -169,12 +169,11 @@ const otherVerbs = [
   'Надіслано відгук',
 ]
 
-const escaped = (verb: string) => verb.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
 // Longest first, so that a prefix cannot shadow a longer verb.
 const oneOf = (verbs: readonly string[]) =>
   [...verbs]
     .sort((a, b) => b.length - a.length)
-    .map(escaped)
+    .map(RegExp.escape)
     .join('|')
 const spaced = new RegExp(`^\\s*(?:${oneOf(turnVerbs)})(?:\\s*[:：]\\s*|\\s+|$)`, 'u')
 // Require the colon, because a prompt may start with one of these words.
