@@ -175,3 +175,11 @@ it('shows no word that a blocked person has hidden in an earlier post', async ()
   await world.wait(DAY)
   expect((await ada.call('posts.open', { post: id })).comment).toBe('A heron and a [redacted]')
 })
+
+it('queues no card for a blocked person when a computer takes the home role', async () => {
+  await using world = await startThree()
+  await world.block()
+  await world.ada.call('delivery.set-home', {})
+  await world.settle()
+  expect(await world.ada.call('delivery.status', {})).toMatchObject({ failed: 0, items: [] })
+})

@@ -242,6 +242,7 @@ export async function createDelivery(
     compareClock,
     role,
     contacts,
+    gate,
     outbox,
     tasks,
     tidy,

@@ -7,10 +7,11 @@ import type { ContextWith } from '../../base/feature.ts'
 import { changes } from '../../base/records/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { DAY, HOUR } from '../../contract/durations.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OwnComputers } from './computer-types.ts'
 import type { Contacts } from './contacts.ts'
+import type { Gate } from './gate.ts'
 import type { HomeRole } from './home-role.ts'
 import { type Identities, identityCollections } from './identities.ts'
 import type { Outbox } from './outbound/outbox.ts'
@@ -18,7 +19,7 @@ import { outboxMessages } from './outbound/outbox-records.ts'
 import type { PeriodKeyStore } from './period-keys.ts'
 import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
-import { CARD_CHANGED, control, defineMessage } from './wire/message.ts'
+import { type ActorId, CARD_CHANGED, control, defineMessage } from './wire/message.ts'
 
 /** Announces a changed contact card. The body is empty, because every envelope carries the card. @since 0.1.0 */
 export const cardChanged = defineMessage(CARD_CHANGED, control.noContent, z.object({}))
@@ -35,6 +36,7 @@ interface MaintenanceDeps {
   compareClock(account: Did): void
   role: HomeRole
   contacts: Contacts
+  gate: Pick<Gate, 'filter'>
   outbox: Outbox
   tasks: Scheduler
   /** Expires and retries what the inbox has stored. */
@@ -66,7 +68,7 @@ const cannotSendMessage =
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
-  { identities, periodKeys, computers, compareClock, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
+  { identities, periodKeys, computers, compareClock, role, contacts, gate, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -74,10 +76,18 @@ export function createMaintenance(
   let started = false
   let reviewing = 0
 
+  /** The gate refuses a card for a blocked person, which would then be listed as a failed delivery. */
+  const isRefused = (account: Did, peer: ActorId): Promise<boolean> =>
+    gate.filter({ account, peer, direction: 'out', type: CARD_CHANGED }).then(
+      () => false,
+      (error: unknown) => isVivimError(error, 'forbidden'),
+    )
   const claimHome = (account: Did): Promise<void> =>
     context.records(account).update(async (batch) => {
       await identities.claim(batch, account)
-      outbox.send(batch, account, cardChanged, {}, await contacts.savedIds(account))
+      const to: ActorId[] = []
+      for (const who of await contacts.savedIds(account)) if (!(await isRefused(account, who))) to.push(who)
+      outbox.send(batch, account, cardChanged, {}, to)
     })
 
   async function deletePeriodKeys(account: Did): Promise<void> {
