@@ -56,3 +56,14 @@ it('shows a content warning instead of the passage', async () => {
   const { content } = await bo.call('shares.preview', { quote: await received({ warning: 'Nuts' }), quotePassage: 'Dry them' })
   expect(content.quote?.text).toBe('Nuts')
 })
+
+it('withdraws the request for consent when the quote is removed', async () => {
+  const quote = await received({}, 1)
+  const { id } = await bo.call('shares.create', { quote, comment: 'Look', policy: { people: [ada.did] } })
+  await settled(ada, bo)
+  await ada.call('consents.answer', { share: id, answer: 'granted' })
+  await ada.call('shares.revoke', { share: quote })
+  await settled(ada, bo)
+  expect((await bo.call('shares.get', { share: id })).content?.quote).toBeUndefined()
+  expect((await ada.call('consents.list', {})).items.map((request) => request.id)).not.toContain(id)
+})

@@ -210,7 +210,9 @@ export async function reviewersOf(
   const { account, share } = access
   const reviewers: StoredShare['stakeholders'] = []
   if (['draft', 'revoked', 'expired'].includes(stateOf(access))) return reviewers
-  for (const one of share.stakeholders)
+  // Once a quote is removed, its author has nothing to review, unless the share waits for their answer.
+  const isQuoteGone = share.rule === 'author' && !share.snapshot?.content.quote
+  for (const one of share.stakeholders.filter(({ reason }) => reason !== 'quoted' || !isQuoteGone))
     if (![...share.policy.except, ...access.madeDuringBlockOf].includes(one.id) && !(await people.isBlocked(account, one.id)))
       reviewers.push(one)
   return reviewers
