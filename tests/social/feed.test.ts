@@ -228,8 +228,8 @@ describe('actions on a post', () => {
     const id = await publish(alice, 'Notes', { circles: [circle] }, { items: [source.id] })
     const [saved, again] = await Promise.all([bob.call('feed.save', { id }), bob.call('feed.save', { id })])
     expect([again.id, (await itemAt(bob, id))?.saved]).toEqual([saved.id, saved.id])
-    expect(JSON.stringify(await bob.call('conversations.units', { conversation: saved.id }))).toContain(
-      `Shared by alice (@${alice.address})`,
+    expect(JSON.stringify((await bob.call('shares.preview', { items: [saved.id] })).content)).toContain(
+      'Shared by alice (@alice)',
     )
     expect((await bob.call('search.find', { q: 'samovar' })).items).toHaveLength(1)
     await bob.call('conversations.delete', { conversation: saved.id })

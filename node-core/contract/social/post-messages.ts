@@ -85,3 +85,7 @@ function partOf({ kind, text, code, language = '', name = '', title, call, error
       return { type: 'text', text }
   }
 }
+
+/** Names the author in a saved copy. It leaves out the handle's host, because a share of the copy would redact a whole address. */
+export const creditLine = ({ name, handle }: { name: string; handle: string }): string =>
+  escapeMarkdown(`Shared by ${name} (@${handle.split('@')[0]})`.replace(/\s+/g, ' '))

@@ -8,7 +8,7 @@ import type { ConversationId, Did } from '../../contract/ids.ts'
 import { asOwner } from '../../contract/owner-scope.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
-import { escapeMarkdown, messagesOf } from '../../contract/social/post-messages.ts'
+import { creditLine, messagesOf } from '../../contract/social/post-messages.ts'
 import { conversationEvent } from '../../library/conversations/index.ts'
 import { recordOriginals, savedByReaders } from '../../library/projects/index.ts'
 import { unreachable } from '../people/index.ts'
@@ -97,12 +97,8 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost, b
   return id
 }
 
-const attribution = (
-  { url }: StoredPost,
-  { name, handle }: Person,
-  { warning, comment }: PostContent,
-): (string | undefined)[] => [
-  escapeMarkdown(`Shared by ${name} (@${handle})`),
+const attribution = ({ url }: StoredPost, author: Person, { warning, comment }: PostContent): (string | undefined)[] => [
+  creditLine(author),
   url,
   warning && `Content warning: ${warning}`,
   comment,

@@ -1,7 +1,7 @@
 /** Imports a share that was saved as an HTML file. Only its data block is read, so no script of the file ever runs. */
 import type { Conversation, Part } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
-import { escapeMarkdown, messagesOf } from '../../../../contract/social/post-messages.ts'
+import { creditLine, messagesOf } from '../../../../contract/social/post-messages.ts'
 import { MAX_FILE_BYTES, shareFileKind } from '../../../../contract/social/share-file.ts'
 import { embedded } from '../embedded.ts'
 import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
@@ -31,7 +31,7 @@ async function readFile(file: ExportFile, context: FormatContext): Promise<Impor
     attachments.push(await embedded(files[index]?.toBase64() ?? '', { name, mime, kind, text: alt }, context))
   // The verdict comes first, because the file's writer chose the name.
   const verdict = signer ? `Signature verified: ${signer}` : 'This file is not signed, so its author is not verified.'
-  const credit = author && escapeMarkdown(`Shared by ${author.name} (@${author.handle})`.replace(/\s+/g, ' '))
+  const credit = author && creditLine(author)
   const texts = [verdict, credit, content.warning && `Content warning: ${content.warning}`, content.comment]
   return {
     source: 'vivim',
