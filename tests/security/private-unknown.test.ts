@@ -187,6 +187,17 @@ describe('an export in a downloads folder', () => {
     expect([await readable(), await questions()]).toEqual([['earlier', 'later', 'secret'], []])
   })
 
+  it('gets no second question for a copy that brings nothing new', async () => {
+    const runs = async () =>
+      (await ada.call('imports.list', {})).items.filter(({ download, state }) => download && state === 'done')
+    const before = (await runs()).length
+    webChats('Downloads/conversations (1).json', 'later')
+    await expect.poll(runs, { timeout: 30_000 }).toHaveLength(before + 1)
+    await ada.node.idle()
+    expect(await questions()).toMatchObject([{ place: 'conversations.json', conversations: 1 }])
+    expect(await readable()).toEqual(['earlier', 'secret'])
+  })
+
   it('becomes private by the other answer', async () => {
     const conversation = await downloaded()
     await answer(true)

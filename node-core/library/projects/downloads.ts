@@ -32,7 +32,7 @@ export const uploaders = defineCollection({
   repeated: 'grant',
 })
 
-const selectItems = (imports: string): string => `SELECT i.import, i.conversation FROM import_item i
+const selectItems = (imports: string): string => `SELECT i.import, i.conversation, i.outcome FROM import_item i
   JOIN conversation c ON c.account = i.account AND c.id = i.conversation AND c.state = ${states.shown}
   WHERE i.account = ? AND i.import IN (${imports}) AND i.conversation NOT IN (
     SELECT conversation FROM import_item WHERE account = ? AND import NOT IN (${imports}) AND outcome = ${outcomes.imported}
@@ -42,7 +42,16 @@ export async function readDownloads(reader: Reader, account: number, names: Read
   if (names.size === 0) return []
   const ids = [...names.keys()].map((id) => fromBase32(id))
   const sql = selectItems(ids.map(() => '?').join(', '))
-  const rows = await reader.all<{ import: Uint8Array; conversation: number }>(sql, [account, ...ids, account, ...ids, account])
-  const items = Map.groupBy(rows, (row) => toBase32(row.import))
+  const rows = await reader.all<{ import: Uint8Array; conversation: number; outcome: number }>(sql, [
+    account,
+    ...ids,
+    account,
+    ...ids,
+    account,
+  ])
+  // The download that brought a conversation keeps it closed. An answer about a later copy could not open it.
+  const brought = new Set(rows.flatMap(({ conversation, outcome }) => (outcome === outcomes.imported ? conversation : [])))
+  const deciding = rows.filter(({ conversation, outcome }) => outcome === outcomes.imported || !brought.has(conversation))
+  const items = Map.groupBy(deciding, (row) => toBase32(row.import))
   return [...names].map(([id, name]) => ({ id, name, members: items.get(id)?.map(({ conversation }) => conversation) ?? [] }))
 }
