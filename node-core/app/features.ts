@@ -300,8 +300,7 @@ export const features = socialFeatures
         sync,
         urls,
         deviceUrls: () => devices.reached().addresses,
-        lastRequests: (account) =>
-          devices.sessions.list(account).flatMap(({ device, used }) => (device ? { device: device.did, time: used } : [])),
+        lastRequests: (account) => devices.sessions.lastRequests(account),
         storedName: profiles.directory.storedName,
       }),
   })

@@ -327,6 +327,15 @@ describe('device sign-in', () => {
     expect(at.sessions.list(alice)).toMatchObject([{ device: { did: phone } }])
   })
 
+  it('notes a device’s request between two renewals of its token', async () => {
+    grant()
+    const { accessToken } = await signInDevice()
+    at.clock.advance(120_000)
+    await at.sessions.verify(accessToken)
+    expect(at.sessions.lastRequests(alice)).toEqual([{ device: phone, time: at.clock.now() }])
+    expect(at.sessions.lastRequests(bob)).toEqual([])
+  })
+
   it('fails for an unauthorized device, or with a challenge response that is wrong, replayed or expired', async () => {
     expect(await codeOf(signInDevice)).toBe('unauthenticated')
     grant()

@@ -27,6 +27,8 @@ interface Live {
   readonly ended: AbortController
   /** When it was opened with a link that is a proof. A restart forgets this. */
   provenAt?: number
+  /** When its token was last presented. `record.used` changes only when the token is renewed. */
+  askedAt?: number
 }
 
 /** An active session with a valid token. */
@@ -119,6 +121,7 @@ export async function createSessions({
     const found = find(claims.session)
     if (!found || found.record.account !== claims.account || found.record.device?.did !== claims.device)
       throw new VivimError('session-expired')
+    found.askedAt = clock.now()
     const active = { ...claims, ended: found.ended.signal }
     if (!claims.device) return active
     const granted = devices.capabilitiesOf(claims.account, claims.device)
@@ -315,6 +318,12 @@ export async function createSessions({
 
     /** Whether a session is still active. */
     lasts: (session: SessionId): boolean => find(session) !== undefined,
+
+    /** When each session of the account's devices last made a request. */
+    lastRequests: (account: Did): { device: Did; time: number }[] =>
+      [...live.values()].flatMap(({ record: { device, used, ...record }, askedAt = 0 }) =>
+        device && record.account === account ? { device: device.did, time: Math.max(used, askedAt) } : [],
+      ),
 
     /** An account's sessions, the last used first. */
     list(account: Did): (Omit<SessionRecord, 'key'> & { expires: number })[] {
