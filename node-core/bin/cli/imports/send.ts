@@ -112,6 +112,13 @@ async function send({ terminal, signal }: Context, { what, name, answer, ...targ
 
 export const sendToNode = (context: Context, sending: Sending): Promise<ExitCode> =>
   send(context, sending).catch((error: unknown) => {
+    // The error's own advice is a sign-in link, which cannot replace a token.
+    if (isVivimError(error, 'unauthenticated')) {
+      context.terminal.say(
+        `vivim: ${oneLine(error.detail ?? 'The token was refused.')} Create a new upload token, and use it here.`,
+      )
+      return 1
+    }
     // Agents take exit code 2, which a usage error has, as an order to continue working.
     if (sending.what !== 'hook' || !isVivimError(error, 'bad-request')) throw error
     context.terminal.say(`vivim: ${error.detail ?? error.message}`)

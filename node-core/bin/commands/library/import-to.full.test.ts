@@ -99,5 +99,6 @@ it('says that a token was revoked', async () => {
   const { run, id } = await sender()
   await node.call('tokens.revoke', { token: id })
   const result = await run([file('large.txt', 'A long note. '.repeat(1_000_000))])
-  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('revoked') })
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('revoked. Create a new upload token') })
+  expect(result.stderr).not.toContain('sign-in link')
 })
