@@ -175,3 +175,9 @@ it('puts a post with a new reply above the posts that the user wrote before that
   history.pushState({ page: 'third visit' }, '', '/feed')
   await shows(/Rowan.*Is it ripe.*Sloe/)
 })
+
+it('says that the user joined a circle once its invitation is accepted', async () => {
+  await circleOf(ada, 'Pantry', [bo])
+  await openApp(bo, '/notifications')
+  await shows('You joined ada’s circle')
+})

@@ -87,7 +87,7 @@ it('stops calling a computer synced when it has missed a change', async () => {
   await showsSynced(other)
   await other.stop()
   await laptop.call('notes.create', { text: 'Written while the desktop is off' })
-  await shows('Waiting for it to confirm that it has everything')
+  await shows(/Last synced .* Waiting for it to confirm that it has everything/, await entryOf('Desktop'))
 })
 
 it('says when a stopped computer last synced, instead of “Synced”', async () => {

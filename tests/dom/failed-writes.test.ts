@@ -14,7 +14,7 @@ const whileOff: AppOptions = {
   intercept: (route, send) =>
     off.isOff && route.startsWith('PATCH /api/v1/conversations') ? Promise.reject(new TypeError('Failed to fetch')) : send(),
 }
-const unreachable = 'VIVIM is not responding.'
+const unreachable = 'VIVIM did not respond.'
 
 it.each([
   ['stars', 's', 'Starred.'],

@@ -72,6 +72,21 @@ it('completes a bare handle in “Add a friend”, and shows the profile without
   expect(await bo.call('people.get', { person: ada.did })).toMatchObject({ following: 'none' })
 })
 
+it('completes a bare handle in People’s own field', async () => {
+  await openApp(bo, '/people')
+  await loaded()
+  await fill(screen.findByRole('combobox'), 'ada')
+  await press(english['places.people.find'])
+  await expect.poll(() => new URLSearchParams(location.search).get('id')).toBe(ada.did)
+})
+
+it('refuses a used-up invite code before it shows a recovery phrase', async () => {
+  await openApp(ada, `/#join=${code}`, { secret: null })
+  await press('Continue')
+  await shows(english['error.invite-invalid'])
+  expect(screen.queryByRole('list', { name: 'Recovery phrase' })).toBeNull()
+})
+
 it('does not complete a bare handle in an audience', async () => {
   await expect(bo.call('shares.create', { comment: 'Hello', policy: { people: ['ada'] } })).rejects.toThrow()
   await expect(bo.call('people.lookup', { who: 'ada' })).rejects.toMatchObject({ code: 'not-found' })

@@ -31,6 +31,14 @@ it('keeps view limits and consent rules behind More', async () => {
   expect([viewLimit(), consentRule()]).not.toContain(null)
 })
 
+it('offers neither steps nor attachments for a post without a conversation', async () => {
+  await newPost()
+  await user.click(screen.getByText('Options'))
+  await press('More')
+  await screen.findByRole('spinbutton', { name: 'View limit' })
+  expect(screen.queryByRole('checkbox', { name: /^Include / })).toBeNull()
+})
+
 it('shows a share’s view limit at once when the share is edited', async () => {
   const { id } = await ada.call('shares.create', { comment: 'Once', policy: { circles: [circle], maxViews: 3 } })
   await openApp(ada, `/shares/${id}`)
@@ -160,4 +168,12 @@ it('shows the default highlight until the trimming that removed the chosen one i
   await cardShows(card, 'ferry')
   await press('Undo')
   await cardShows(card, 'tram')
+})
+
+it('says how many members of a circle are blocked', async () => {
+  await circleOf(ada, 'Rowers', [bo])
+  await ada.call('people.block', { who: bo.did })
+  await newPost()
+  await tick('Rowers')
+  await shows('Rowers: 1 other member, 0 invited · 1 is blocked, and will not get this post')
 })

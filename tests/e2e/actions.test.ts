@@ -95,7 +95,7 @@ describe.each(actionNames)('%s', (name) => {
     const action = await prepare(name)
     await pressWith(action, (route) => route.fetch().then(() => route.abort()))
     await done(page)
-    if (!action.removesScreen) expect(await errors()).toContainEqual(expect.stringMatching(/^VIVIM is not responding/))
+    if (!action.removesScreen) expect(await errors()).toContainEqual(expect.stringMatching(/^VIVIM did not respond/))
     if (!action.settles) {
       expect(await inputOf(action)).toBe(action.field && action.mark)
       await press(action)

@@ -12,7 +12,7 @@ import { requires } from '../kit/requires.ts'
 const navigation = { name: 'Main navigation' }
 
 async function confirmWords(user: Page, word: (position: number) => string): Promise<void> {
-  await user.getByLabel('Invite code').waitFor()
+  await user.getByRole('heading', { name: 'Check your copy' }).waitFor()
   for (const label of await user.getByText(/^Word \d+$/).all())
     await label.getByRole('textbox').fill(word(Number((await label.textContent())?.replace(/\D/g, ''))))
   await press(user, 'Create account')
@@ -40,6 +40,7 @@ it('lets an invited user sign up on a hosted node and sign in by recovery phrase
   const link = await operator.getByLabel('Sign-up link').inputValue()
 
   const user = await newPage(link)
+  await press(user, 'Continue')
   const list = user.getByRole('list', { name: 'Recovery phrase' })
   await list.waitFor()
   const words = await list.getByRole('listitem').allTextContents()
@@ -80,6 +81,7 @@ it('shows the next person on a tab nothing of a hosted user who signed out', { t
   async function signUp(): Promise<{ page: Page; phrase: string }> {
     const page = await (await browser.newContext()).newPage()
     await page.goto(new URL((await operator.json('hosting.create-invite', {})).link, node.origin).href)
+    await press(page, 'Continue')
     const list = page.getByRole('list', { name: 'Recovery phrase' })
     await list.waitFor()
     const words = await list.getByRole('listitem').allTextContents()

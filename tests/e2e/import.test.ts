@@ -344,7 +344,7 @@ describe('an upload', () => {
     await go('/import')
     await page.route(uploads, (route) => route.abort())
     await choose('Choose files', path)
-    await page.getByRole('alert').getByText('VIVIM is not responding').waitFor()
+    await page.getByRole('alert').getByText('VIVIM did not respond').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await passRequests(page, uploads)
     await button('Try again').click()

@@ -6,7 +6,10 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { press, socialUser } from '../kit/browser/social-browser.ts'
+import { testFolder } from '../kit/cleanup.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
 
 it('opens a post on a phone at its highlight, then at the kept position, then at a search hit', async (context) => {
   await requires(context, 'chromium')
@@ -55,4 +58,34 @@ it('opens a post on a phone at its highlight, then at the kept position, then at
   await page.getByRole('dialog').getByRole('combobox').fill('d25h38')
   await page.getByRole('option', { name: /Post/ }).click()
   await sees('Reading d25h38')
+})
+
+it('opens a post at its new messages only if it was read before', async (context) => {
+  await requires(context, 'chromium')
+  await using cleanup = new AsyncDisposableStack()
+  const { page, call, node } = await socialUser(cleanup, cleanup.use(await launchChromium()), 'ada')
+  await call('profile.set', { handle: 'ada' })
+  const bo = cleanup.use(await socialNode({ handle: 'bo' }))
+  await call('people.follow', { who: await bo.invite() })
+  await expect.poll(async () => (await bo.call('people.list', { relation: 'followers' })).items).toHaveLength(1)
+  const session = claudeSession(testFolder())
+  for (let n = 1; n <= 40; n++) session.turn(`Question ${n}?`, `Answer ${n}.`)
+  const { id } = await bo.call('shares.create', { items: [await session.importInto(bo)], policy: { public: true } })
+  const received = async () => (await call('feed.list', {})).items[0]
+  await expect.poll(received).toBeDefined()
+  session.turn('And last?', 'The end.')
+  await session.importInto(bo)
+  await bo.call('shares.update', { share: id, digest: (await bo.call('shares.preview-update', { share: id })).digest })
+  await expect.poll(received).toHaveProperty('unread')
+  const row = (text: string) => page.getByRole('feed').getByText(text, { exact: true })
+
+  await pushRoute(page, `/post/${id}`)
+  await page.getByRole('button', { name: /new messages/ }).waitFor()
+  await row('Question 1?').waitFor()
+  expect(await row('And last?').count()).toBe(0)
+
+  await pushRoute(page, '/help')
+  await call('feed.set-position', { id, index: 3, above: 0 })
+  await page.goto(`${node.origin}/post/${id}`)
+  await row('And last?').waitFor()
 })

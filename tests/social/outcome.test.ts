@@ -351,3 +351,13 @@ it('offers neither an edit nor a pin in a thread with guests', async () => {
   for (const action of [() => pin(id), () => edit(ada, id, 'Changed')])
     expect(await refusal(action())).toMatch(/^(not-found|bad-request)$/)
 })
+
+it('notifies only the writer of a pinned reply, until it is unpinned', async () => {
+  const id = await publish(ada, 'Which day?', { circles: [circle] })
+  const pins = async (node) => (await notices(node, id)).filter(({ kind }) => kind === 'outcome')
+  const answer = await reply(bo, id, 'Friday')
+  await pin(answer)
+  expect([await pins(bo), await pins(cy)]).toMatchObject([[{ from: { id: ada.did } }], []])
+  await delivered(ada.call('feed.unpin-reply', { id: answer }))
+  expect(await pins(bo)).toEqual([])
+})

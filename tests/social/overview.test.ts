@@ -1,8 +1,11 @@
 /** The evidence behind the Network page's rows and picture. */
+import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { expect, it, vi } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
+import { isUnchecked } from '../../node-core/contract/api/network-check.ts'
 import { DAY } from '../../node-core/contract/durations.ts'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { freePort } from '../../resources/cluster/service.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { soon } from '../kit/mail/nodes.ts'
@@ -92,4 +95,26 @@ it('confirms a configured web address by a delivery that arrives there', async (
   expect(await headline()).toBe('unchecked')
   await cleanup.use(await socialNode({ handle: 'bo', outbound })).call('people.follow', { who: 'ada@good.example' })
   await soon(headline).toBe('web')
+})
+
+/** A server whose public name leads to loopback, which its address guard refuses. */
+async function serverWithPrivateName() {
+  const settings = { publicUrl: WEB_ADDRESS, allowLoopbackPeers: false }
+  const outbound = { names: { addressesOf: async () => ['127.0.0.1'] } }
+  return { ada: forTest(await socialNode({ handle: 'ada', settings, outbound })), host: new URL(WEB_ADDRESS).host }
+}
+
+it('leaves a web address unchecked if it leads to a private address from here', async () => {
+  const { ada } = await serverWithPrivateName()
+  expect((await ada.call('network.check', {})).checks.filter(isUnchecked)).toMatchObject([{ route: 'web' }])
+  expect((await ada.call('overview.get', {})).headline).not.toBe('address-down')
+})
+
+it('finds a user of the same server although the server cannot reach its own address', async () => {
+  const { ada, host } = await serverWithPrivateName()
+  const { code } = await ada.call('hosting.create-invite', {})
+  const bo = ada.client((await ada.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })).did)
+  await bo.call('profile.set', { handle: 'bo' })
+  expect(await bo.call('people.lookup', { who: `@ada@${host}` })).toMatchObject({ id: ada.did, handle: `ada@${host}` })
+  await expect(bo.call('people.lookup', { who: `adda@${host}` })).rejects.toMatchObject({ code: 'not-found' })
 })

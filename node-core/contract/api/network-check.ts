@@ -12,7 +12,9 @@ const routeCheck = z
     problem: z
       .enum([...mailProblem.options, 'lost', 'daily-limit', 'unused', 'refused', 'other-node'])
       .nullable()
-      .describe('lost: a relay took the test mail, but it did not come back.'),
+      .describe(
+        'lost: a relay took the test mail, but it did not come back. forbidden, with the status `off`: the web address is private here, and was not tried.',
+      ),
     cause: networkCause.optional(),
     milliseconds: z.int().nonnegative().nullable(),
     text: z.string().describe('In English.'),
@@ -20,6 +22,9 @@ const routeCheck = z
   })
   .meta({ id: 'RouteCheck' })
 export type RouteCheck = z.output<typeof routeCheck>
+
+/** The route is in use, but the check can say nothing about it. */
+export const isUnchecked = ({ status, problem }: RouteCheck): boolean => status === 'off' && problem === 'forbidden'
 
 export const networkCheck = defineMethods({
   'network.check': {

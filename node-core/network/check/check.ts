@@ -156,8 +156,15 @@ export function createNetworkCheck(
     const remedy = 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.'
     const response = await delivery.http
       .request(`${url}/.well-known/vivim`, { limit: 16 * 1024, signal })
-      .catch((error: unknown) => (isVivimError(error, 'profile-needed') ? 'no-profile' : undefined))
-    if (response === 'no-profile')
+      .catch((error: unknown) => (isVivimError(error, 'profile-needed', 'forbidden') ? error.code : undefined))
+    // Many servers resolve their own name to a private address, which the address guard refuses.
+    if (response === 'forbidden')
+      return {
+        ...off('web', `${url} leads to a private address from here, so it was not checked.`, 'Open it from another network.'),
+        target: url,
+        problem: 'forbidden',
+      }
+    if (typeof response === 'string')
       return off('web', `Friends can reach this node at ${url} once an account has a profile.`, 'vivim profile set --handle NAME')
     if (response?.status !== 200)
       return fails('web', url, 'unreachable', [`No node answers at ${url} when asked from here.`, remedy])

@@ -88,8 +88,8 @@ export function diagnose({
       finding(
         'no-mailbox',
         'info',
-        'Messages arrive only while you and the sender are both online.',
-        'Turn on mailboxes in Settings, or run “vivim connect”.',
+        'No mailbox is working, so messages arrive only while you and the sender are both online.',
+        'See Mailboxes in Settings, or run “vivim doctor network”.',
       ),
     relayedPeers > 0 &&
       finding(

@@ -31,3 +31,11 @@ export async function notifyOfReply(deps: FeedDeps, account: Did, post: StoredPo
     written: body.published,
   })
 }
+
+/** Tells the writer of the reply that is a post's outcome. The notice ends when the pin does. */
+export async function notifyOfPin(deps: FeedDeps, account: Did, post: StoredPost, pinned: string | undefined): Promise<void> {
+  const notice = { kind: 'outcome', from: post.author, subject: post.id, circle: post.circle } as const
+  const reply = pinned === undefined ? undefined : await deps.responses.get(account, pinned)
+  if (reply?.author !== account) await deps.notifications.retract(account, notice)
+  else if (!(await deps.context.records(account).get(mutedThreads, post.id))) await deps.notifications.notify(account, notice)
+}

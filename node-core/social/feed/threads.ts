@@ -30,7 +30,7 @@ import type { Posts } from './posts.ts'
 import { removedCopies } from './removed-copies.ts'
 import { isPhoneThread, isReply, isShareable, loggedResponses, outcomeId, type Response, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
-import { noticeTextOf, notifyOfReply } from './thread-notices.ts'
+import { noticeTextOf, notifyOfPin, notifyOfReply } from './thread-notices.ts'
 
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
 const PUBLIC_RELAYS_PER_HOUR = 60
@@ -253,8 +253,10 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         if (reply) await remove(account, post, reply, from)
         else if (post.circle) await noteEarlyDeletion(account, post, gone)
       }
-      if (outcome && outcome.time > ((await responses.get(account, outcomeId(id)))?.revision ?? 0))
+      if (outcome && outcome.time > ((await responses.get(account, outcomeId(id)))?.revision ?? 0)) {
+        await notifyOfPin(deps, account, post, outcome.reply?.id)
         await responses.put(account, post, pinOf(post, outcome))
+      }
       const before = await responses.totals.get(account, id)
       if (before?.likes === likes && before.reshares === reshares) return
       if (written && written < (before?.written ?? 0)) return

@@ -13,7 +13,7 @@ const chosenLevels = defineCollection({
   merge: lastWriter,
   repeated: 'preference',
 })
-const addressedKinds: readonly Notice['kind'][] = ['reply', 'mention', 'quote']
+const addressedKinds: readonly Notice['kind'][] = ['reply', 'mention', 'quote', 'outcome']
 
 export function createLevels({ records }: ContextWith<'records'>): Pick<Notifications, 'levels' | 'setLevel'> & {
   isWanted(account: Did, notice: Notice): Promise<boolean>

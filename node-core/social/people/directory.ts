@@ -13,6 +13,7 @@ import { answerMessage, type Delivery, inviterIn, isDid, requestOrAsk } from '..
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { followers, following, keptProfiles } from './collections.ts'
+import { createHandles, type HandlesContext } from './handles.ts'
 import { profileMessage, profileRequest } from './messages.ts'
 import { shownProfile } from './restore-hold.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
@@ -48,7 +49,7 @@ export interface DirectoryDeps {
 export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
 export function createDirectory(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'records' | 'sharedRows' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'records' | 'sharedRows' | 'storage'> & HandlesContext,
   { delivery, fediverse }: DirectoryDeps,
 ) {
   const { records, clock } = context
@@ -69,6 +70,17 @@ export function createDirectory(
   const refreshing = new Map<string, Promise<void>>()
   const stopping = new AbortController()
   let started = false
+
+  const accountByHandle = createHandles(context)
+  /** Answers for this server's own addresses without the network, because many servers cannot reach their public address. */
+  async function locate(account: Did, who: string, signal?: AbortSignal): ReturnType<Delivery['resolve']> {
+    const origin = delivery.profileUrl()
+    const [, name, host] = /^@?([^@/]+)@([^@/]+)$/.exec(who.trim().toLowerCase()) ?? []
+    if (!origin || !name || host !== new URL(origin).host) return await delivery.resolve(account, who, signal)
+    const local = await accountByHandle(name)
+    if (!local || !(await delivery.isHome(local))) throw new VivimError('not-found', 'Nobody on this server has that handle.')
+    return { ...(await delivery.resolve(account, `${origin}/actor/${local}`, signal)), handle: `${name}@${host}` }
+  }
 
   const stored = async (account: Did, id: string): Promise<Stored> =>
     newest(await seen.get(account, id), (await records(account).get(keptProfiles, id))?.profile)
@@ -116,8 +128,7 @@ export function createDirectory(
     // The person claims the address, and its host has to agree.
     const host = hostOf(profile.url)
     const claim = `${profile.handle}@${host}`
-    const confirmed =
-      host && (claim === address || (await delivery.resolve(account, claim, signal).catch(unreachable))?.id === id)
+    const confirmed = host && (claim === address || (await locate(account, claim, signal).catch(unreachable))?.id === id)
     await remember(account, id, profile, { host: confirmed ? host : undefined })
   }
 
@@ -174,7 +185,7 @@ export function createDirectory(
     }
     // An inviter who has not answered has no card to look up, and can be written to all the same.
     if (!refresh && isDid(who) && (await records(account).get(following, who))?.state === 'pending') return who
-    const { id, handle } = await delivery.resolve(account, who).catch(async (error: unknown) => {
+    const { id, handle } = await locate(account, who).catch(async (error: unknown) => {
       // A known address still works while its node is offline.
       const known = isVivimError(error, 'peer-unreachable') && (await byAddress(account, who))
       if (!known) throw error

@@ -3,10 +3,10 @@
  * records when it first saw each account's current handle, and the earliest claim wins.
  */
 
+import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defineMigration } from '../../util/define-migration.ts'
 import { ownProfile, SELF } from './collections.ts'
-import type { PeopleDeps } from './deps.ts'
 
 export const handlesMigration = defineMigration(
   `
@@ -23,7 +23,9 @@ const selectClaim = 'SELECT claimed FROM handle_claim WHERE account = ? AND name
 const saveClaim = `INSERT INTO handle_claim (account, name, claimed) VALUES (?, ?, ?)
   ON CONFLICT (account) DO UPDATE SET name = excluded.name, claimed = excluded.claimed WHERE handle_claim.name <> excluded.name`
 
-export function createHandles({ context: { records, accounts, keysOf, reader, writer, clock } }: PeopleDeps) {
+export type HandlesContext = ContextWith<'accounts' | 'clock' | 'keysOf' | 'reader' | 'records' | 'writer'>
+
+export function createHandles({ records, accounts, keysOf, reader, writer, clock }: HandlesContext) {
   async function claimTime(account: number, handle: string, now: number): Promise<number> {
     const name = keysOf(account).keyed('handle', handle)
     const row = await reader.get<{ claimed: number }>(selectClaim, [account, name])

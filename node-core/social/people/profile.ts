@@ -30,7 +30,7 @@ export async function requireProfile(deps: PeopleDeps, account: Did): Promise<Ow
 export function createProfile(deps: PeopleDeps) {
   const { records, clock, blobs } = deps.context
   const { delivery } = deps
-  const accountByHandle = createHandles(deps)
+  const accountByHandle = createHandles(deps.context)
   const exclusive = createLocks()
   const profileOf = (account: Did) => shownProfile(deps, account)
   const counts = async (account: Did) => ({

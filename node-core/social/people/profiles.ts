@@ -5,11 +5,13 @@ import type { Collection } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import { blocked, muted } from './collections.ts'
 import { createDirectory, type DirectoryDeps } from './directory.ts'
+import type { HandlesContext } from './handles.ts'
 
 export type Profiles = ReturnType<typeof createProfiles>
 
 export function createProfiles(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'> &
+    HandlesContext,
   deps: DirectoryDeps,
 ) {
   const { start, stop, ...directory } = createDirectory(context, deps)

@@ -53,7 +53,7 @@ export const signRelation = async (
 export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
   const { delivery, reconcile } = deps
   const { records } = deps.context
-  const accountByHandle = createHandles(deps)
+  const accountByHandle = createHandles(deps.context)
 
   async function keptFor(account: Did, from: string): Promise<Kept> {
     const { get } = records(account)

@@ -26,32 +26,34 @@ export function ContentOptions({ source, change }: { source: ShareSource; change
           onChange={({ target }) => change({ warning: target.value })}
         />
       </Rare>
-      <Rare shown={includesOtherParts(source)}>
-        <div>
-          <Checkbox
-            label={text('social.include.files')}
-            checked={source.attachments !== false}
-            onChange={({ target }) => change({ attachments: target.checked })}
-          />
-          <Checkbox
-            label={text('social.include.steps')}
-            checked={include.length > 0}
-            onChange={({ target }) => change({ include: target.checked ? [...steps] : [] })}
-          />
-          {include.length > 0 && (
-            <Disclosure title={text('social.details')} isSet={include.some((kind) => kind === 'system' || kind === 'hidden')}>
-              {([...steps, 'system', 'hidden'] as const).map((kind) => (
-                <Checkbox
-                  key={kind}
-                  label={text(`social.include.${kind}`)}
-                  checked={include.includes(kind)}
-                  onChange={() => change({ include: toggled(include, kind) })}
-                />
-              ))}
-            </Disclosure>
-          )}
-        </div>
-      </Rare>
+      {Boolean(source.items?.length) && (
+        <Rare shown={includesOtherParts(source)}>
+          <div>
+            <Checkbox
+              label={text('social.include.files')}
+              checked={source.attachments !== false}
+              onChange={({ target }) => change({ attachments: target.checked })}
+            />
+            <Checkbox
+              label={text('social.include.steps')}
+              checked={include.length > 0}
+              onChange={({ target }) => change({ include: target.checked ? [...steps] : [] })}
+            />
+            {include.length > 0 && (
+              <Disclosure title={text('social.details')} isSet={include.some((kind) => kind === 'system' || kind === 'hidden')}>
+                {([...steps, 'system', 'hidden'] as const).map((kind) => (
+                  <Checkbox
+                    key={kind}
+                    label={text(`social.include.${kind}`)}
+                    checked={include.includes(kind)}
+                    onChange={() => change({ include: toggled(include, kind) })}
+                  />
+                ))}
+              </Disclosure>
+            )}
+          </div>
+        </Rare>
+      )}
     </>
   )
 }

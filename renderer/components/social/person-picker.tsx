@@ -32,10 +32,12 @@ interface Props {
   anyone?: boolean
   /** Does not suggest friends on Delta Chat. */
   vivimOnly?: boolean
+  /** Replaces the usual look-up of typed text. */
+  find?(call: Call, who: string): Promise<PersonDetails>
 }
 
 /** A field for one person. It suggests contacts, and looks up any name or address that is typed. */
-export function PersonPicker({ label, action, pick, exclude = [], anyone, vivimOnly }: Props) {
+export function PersonPicker({ label, action, pick, exclude = [], anyone, vivimOnly, find }: Props) {
   const text = useText()
   const id = useId()
   const store = useComboboxStore()
@@ -51,7 +53,7 @@ export function PersonPicker({ label, action, pick, exclude = [], anyone, vivimO
     .slice(0, MAX_SUGGESTIONS)
   const { run, error, isPending } = useWrite(
     async (call, who: PersonDetails | string) => {
-      const person = typeof who === 'string' ? await call(people['people.lookup'], { who }) : who
+      const person = typeof who === 'string' ? await (find?.(call, who) ?? call(people['people.lookup'], { who })) : who
       await action?.(call, person)
       return person
     },

@@ -84,7 +84,10 @@ function Attributed({ post, children }: { post: FeedItem; children?: ReactNode }
         <RemovalNote removal={post.removal} />
         {post.quoteAuthor && (
           <p className={css.note}>
-            {text('social.quoting', { name: post.quoteAuthor.name })}
+            {/* The node names a person whose profile it lacks by the end of their id. */}
+            {text(post.quoteAuthor.name === post.quoteAuthor.id.slice(-8) ? 'social.quoting.unknown' : 'social.quoting', {
+              name: post.quoteAuthor.name,
+            })}
             {!post.quoteVerified && ` · ${text('social.unverified')}`}
           </p>
         )}

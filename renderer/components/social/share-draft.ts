@@ -87,8 +87,10 @@ export function placeOf({ initial: source, share, circle, again }: Opening): str
   if (again) return `again ${again.id} ${checksum(choicesOf(source, again))}`
   if (share) return `edit ${share.id} ${share.updated} ${checksum(choicesOf(source, share))}`
   const { items = [], quote, leaf, highlight = '', quotePassage = '' } = source
-  const selection = checksum(items.join() + highlight + quotePassage)
-  return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
+  // The order of ticking does not make another selection.
+  const sorted = items.toSorted()
+  const selection = checksum(sorted.join() + highlight + quotePassage)
+  return ['share', circle, quote, leaf, sorted[0], selection].filter(Boolean).join(' ')
 }
 
 export function parseShareDraft(text: string): ShareDraft {

@@ -8,6 +8,7 @@ import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import type { PhoneLink } from '../../../node-core/contract/api/social/delta-chat.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import type { PolicyInput, Share } from '../../../node-core/contract/api/social/shares.ts'
 import { fileLanguages } from '../../../node-core/contract/social/share-file.ts'
@@ -48,7 +49,10 @@ export function Invitees({ policy, invite, setInvite }: Props) {
         const isEmpty = counts.members + counts.invited === 0
         return (
           <div key={id} className={css.row}>
-            <p className={css.soft}>{text(isEmpty ? 'friends.share.circle.empty' : 'friends.share.circle.count', counts)}</p>
+            <p className={css.soft}>
+              {text(isEmpty ? 'friends.share.circle.empty' : 'friends.share.circle.count', counts)}
+              <BlockedMembers circle={id} />
+            </p>
             {isEmpty && role === 'owner' && setInvite && !invite && (
               <Button onClick={() => setInvite({ circle: id })}>{text('friends.share.circle.offer')}</Button>
             )}
@@ -131,4 +135,12 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
       )}
     </>
   )
+}
+
+function BlockedMembers({ circle }: { circle: string }) {
+  const text = useText()
+  const blocked = useRead(people['people.list'], { relation: 'blocked', limit: 200 }).data?.items ?? []
+  const members = useRead(circles['circles.get'], { circle }, { enabled: blocked.length > 0 }).data?.members
+  const count = blocked.filter(({ id }) => members?.some(({ person }) => person.id === id)).length
+  return count > 0 && ` · ${text('friends.share.circle.blocked', { count })}`
 }

@@ -41,7 +41,7 @@ function shown(content: ReactNode, trouble: ConnectionTrouble | null = null): st
 it('says that the connection works only after a first attempt has had time to fail', () => {
   expect(shown(<WhyWaiting inMailbox={false} since={NOW - 5000} />)).toContain('trying to send')
   expect(shown(<WhyWaiting inMailbox={false} since={NOW - 60_000} />)).toContain('Your connection works')
-  expect(shown(<WhyWaiting inMailbox={false} since={NOW - 5000} />, 'no-internet')).toContain('on your side')
+  expect(shown(<WhyWaiting inMailbox={false} since={NOW - 5000} />, 'no-internet')).toContain('Your connection may be down')
 })
 
 it.each([

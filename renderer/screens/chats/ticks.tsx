@@ -3,6 +3,8 @@ import { useIntl } from 'react-intl'
 import type { DeliveryState } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 import { isUnsent } from '../../offline/social/unsent.ts'
+import { useAwaitedComputer } from '../../queries/computers.ts'
+import { useOwnTrouble } from '../../queries/connection.ts'
 
 /** Nothing confirms that mail has reached a phone with Delta Chat. */
 export const isSentToPhones = ({ state, outstanding }: DeliveryState): boolean =>
@@ -13,6 +15,9 @@ export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; 
   const { state, total, delivered, outstanding, overdue } = delivery
   const text = useText()
   const intl = useIntl()
+  const computer = useAwaitedComputer(state === 'waiting')
+  const trouble = useOwnTrouble(state === 'waiting')
+  const ownCause = computer === undefined ? trouble && text('trouble.held-up') : text('repair.home.waiting', { name: computer })
   const isPartial = delivered > 0 && state !== 'delivered'
   const icons = { 'waiting': isPartial ? Check : Clock, 'on-its-way': Check, 'delivered': CheckCheck, 'failed': CircleAlert }
   const Icon = overdue ? Clock : icons[state]
@@ -23,7 +28,9 @@ export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; 
       ? text('chat.tick.some', { delivered, total })
       : isSentToPhones(delivery)
         ? text('delta.sent')
-        : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
+        : overdue
+          ? text('chat.tick.overdue')
+          : (ownCause ?? text(`chat.tick.${state}`, { names }))
   if (inWords || isUnsent(delivery) || state === 'failed' || overdue)
     return (
       <>

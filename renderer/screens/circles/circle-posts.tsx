@@ -20,7 +20,7 @@ export function CirclePosts({ circle, asLibrary }: { circle: CircleDetail; asLib
   const oldestUnread = useMarkSeen(id)
   const mayLackEarlier = !history && role !== 'owner'
   const empty = !arriving && (
-    <Empty title={text(asLibrary ? 'circles.library.empty' : mayLackEarlier ? 'circles.late' : 'social.feed.empty')}>
+    <Empty title={text(asLibrary ? 'circles.library.empty' : 'social.feed.empty')}>
       {text(mayLackEarlier ? 'circles.late.text' : asLibrary ? 'circles.library.empty.text' : 'places.circle.no-posts')}
     </Empty>
   )

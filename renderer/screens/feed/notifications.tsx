@@ -138,14 +138,21 @@ function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread
   const text = useText()
   const { kind, from, subject } = first
   const grouped = groupedKinds.find((one) => one === kind && rest.length > 0)
-  const words = grouped ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length }) : wordsOf(first, text)
+  const isInvite = kind === 'circle-invite'
+  const known = useRead(circles['circles.list'], { limit: 200 }, { enabled: isInvite }).data?.items
+  const state = isInvite ? known?.find(({ id }) => id === subject)?.state : undefined
+  const words = grouped
+    ? text(`places.notices.${grouped}`, { name: from.name, others: rest.length })
+    : state === 'active'
+      ? text('places.notices.you-joined', { name: from.name })
+      : wordsOf(first, text)
   const role = kind === 'circle-role' && circleRoles.find((one) => one === first.text)
   const about = role ? { ...first, text: text(`moderation.role.${role}`) } : first
   return (
     <Notice about={about} words={words} path={grouped === 'follow' ? '/people?list=followers' : pathOf(first)} unread={unread}>
       {kind === 'follow' &&
         [first, ...rest].map((one) => <FollowBack key={one.id} notice={one} named={rest.length > 0} />).slice(0, 3)}
-      {kind === 'circle-invite' && subject && <Invitation circle={subject} />}
+      {state === 'invited' && subject && <Invitation circle={subject} />}
     </Notice>
   )
 }
@@ -153,26 +160,17 @@ function Group({ group: [first, ...rest], unread }: { group: NoticeGroup; unread
 function FollowBack({ notice: { from }, named }: { notice: Notification; named: boolean }) {
   const text = useText()
   const { data } = useRead(people['people.get'], { person: from.id })
-  if (data?.following !== 'none' || data.blocked) return null
+  if (data?.following !== 'none' || data.follower !== 'accepted') return null
   const label = named ? text('places.people.follow', { name: from.name }) : text('places.people.follow-back')
   return <ActionButton label={label} action={(call) => call(people['people.follow'], { who: from.id })} />
 }
 
 function Invitation({ circle }: { circle: string }) {
   const text = useText()
-  const isOpen = useRead(circles['circles.list'], { limit: 200 }).data?.items.some(
-    ({ id, state }) => id === circle && state === 'invited',
-  )
   return (
-    isOpen && (
-      <>
-        <ActionButton
-          kind="primary"
-          label={text('social.accept')}
-          action={(call) => call(circles['circles.accept'], { circle })}
-        />
-        <ActionButton label={text('social.decline')} action={(call) => call(circles['circles.leave'], { circle })} />
-      </>
-    )
+    <>
+      <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(circles['circles.accept'], { circle })} />
+      <ActionButton label={text('social.decline')} action={(call) => call(circles['circles.leave'], { circle })} />
+    </>
   )
 }

@@ -119,7 +119,8 @@ export function PostReader({ thread, content, isCurrent, missing, target, loadFi
       length={missing ? extent?.messages : countMessages(content.units)}
       parent="/feed"
       linked={replies.find((reply) => reply.id === target)?.passage?.unit}
-      goal={unread?.unit}
+      // Only a kept position shows that the user has read what precedes the new messages.
+      goal={kept && unread?.unit}
       kept={missing ? undefined : kept}
       store={isCurrent ? store : undefined}
       file={filesOf(content, loadFile)}

@@ -2,7 +2,6 @@
 import { useState } from 'react'
 import { hosting } from '../../../node-core/contract/api/hosting.ts'
 import { MAX_NAME_LENGTH } from '../../../node-core/contract/api/social/people.ts'
-import { ignoreErrors } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import type { Session } from '../../app/session/session.ts'
@@ -63,12 +62,33 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
   // One word from each third of the phrase.
   const [asked] = useState(() => [...random(3)].map((byte, third) => third * 8 + (byte % 8)))
   const [written, setWritten] = useState(false)
-  const [invited, setInvited] = useState<{ code: string; circle: string }>()
+  const [isConfirmed, setConfirmed] = useState(false)
+  const [invite, setInvite] = useState<{ code: string; circle: string | undefined }>()
   const { fetch } = session.pairing
-  const finish = async (input: { code: string; name?: string }): Promise<void> =>
-    await enter(session, await signUp(fetch, { ...input, phrase: words.join(' ') }))
 
-  async function create(form: FormData): Promise<void> {
+  async function checkCode(form: FormData): Promise<void> {
+    const given = { code: String(form.get('code')) }
+    setInvite({ ...given, circle: (await requestJson(fetch, hosting['hosting.check-code'], given)).circle?.name })
+  }
+  if (!invite)
+    return (
+      <Step
+        key="code"
+        title={text('hosting.sign-up')}
+        lead={text('hosting.code.lead')}
+        submit={text('server.address.next')}
+        action={checkCode}
+      >
+        <Field label={text('hosting.code')} data-exact name="code" defaultValue={code} limit={100} {...secret} />
+        <Notice kind="warning">
+          <p>{text('hosting.operator-reads')}</p>
+        </Notice>
+      </Step>
+    )
+
+  const finish = async (profile: { name?: string } = {}): Promise<void> =>
+    await enter(session, await signUp(fetch, { ...profile, code: invite.code, phrase: words.join(' ') }))
+  const create = async (form: FormData): Promise<void> => {
     const wrong = asked.some(
       (index) =>
         String(form.get(`word-${index}`))
@@ -76,21 +96,18 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
           .toLowerCase() !== words[index],
     )
     if (wrong) throw new InputError(text('hosting.check.wrong'))
-    const given = { code: String(form.get('code')) }
-    // Try to sign up even if the code is invalid, because this user's earlier attempt may have used it up.
-    const checked = await requestJson(fetch, hosting['hosting.check-code'], given).catch(ignoreErrors('invite-invalid'))
-    if (checked?.circle) setInvited({ ...given, circle: checked.circle.name })
-    else await finish(given)
+    if (invite.circle === undefined) await finish()
+    else setConfirmed(true)
   }
 
-  if (invited)
+  if (isConfirmed)
     return (
       <Step
         key="name"
-        title={text('hosting.join', { name: invited.circle })}
+        title={text('hosting.join', { name: invite.circle })}
         lead={text('hosting.join.lead')}
         submit={text('hosting.join.submit')}
-        action={(form) => finish({ code: invited.code, name: String(form.get('name')) })}
+        action={(form) => finish({ name: String(form.get('name')) })}
       >
         <Field label={text('social.profile.name')} name="name" required limit={MAX_NAME_LENGTH} />
       </Step>
@@ -105,9 +122,6 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
         action={async () => setWritten(true)}
       >
         <PhraseWords words={words} />
-        <Notice kind="warning">
-          <p>{text('hosting.operator-reads')}</p>
-        </Notice>
       </Step>
     )
   return (
@@ -121,7 +135,6 @@ function SignUp({ session, code }: Omit<Props, 'otherWays'>) {
       {asked.map((index) => (
         <Field key={index} label={text('hosting.check.word', { position: index + 1 })} name={`word-${index}`} {...secret} />
       ))}
-      <Field label={text('hosting.code')} data-exact name="code" defaultValue={code} limit={100} {...secret} />
       <Button kind="quiet" onClick={() => setWritten(false)}>
         {text('hosting.check.show')}
       </Button>

@@ -1,11 +1,13 @@
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { uploads } from '../../../node-core/contract/api/library/uploads.ts'
 import { sources } from '../../../node-core/contract/content.ts'
 import { catalogue, type ErrorCode } from '../../../node-core/contract/errors.ts'
 import { useText } from '../../app/language/language.tsx'
 import { sourceNames } from '../../components/format/source-name.ts'
 import { Notice } from '../../components/notice.tsx'
 import type { MessageId } from '../../messages/shape.ts'
+import { useRead } from '../../queries/api.ts'
 import type { ImportRun } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
@@ -26,11 +28,14 @@ const remedies: Partial<Record<ErrorCode, MessageId>> = {
 const isCode = (code: string): code is ErrorCode => Object.hasOwn(catalogue, code)
 
 /** A failed import's cause, location and remedy. */
-export function Failure({ run: { error } }: { run: ImportRun }) {
+export function Failure({ run: { id, error } }: { run: ImportRun }) {
   const text = useText()
   const intl = useIntl()
   const services = intl.formatList(sources.flatMap((source) => (source === 'transcript' ? [] : sourceNames[source])))
   const code = error && isCode(error.code) ? error.code : 'internal'
+  const uploader = useRead(uploads['uploads.list'], {}).data?.items.find((one) => one.import === id)
+  const usual = remedies[code] ?? 'imports.remedy.internal'
+  const remedy = uploader && usual === 'imports.remedy.damaged' ? 'imports.remedy.upload' : usual
   return (
     <div className={css.failure}>
       <p className={css.summary}>{text('imports.summary.failed')}</p>
@@ -39,7 +44,7 @@ export function Failure({ run: { error } }: { run: ImportRun }) {
         {/* For an unknown format, the list of services below is more useful. */}
         {error && (code !== 'import-unknown-format' || error.finding?.code === 'claude-manifest') && <Where error={error} />}
       </Notice>
-      <p>{text(remedies[code] ?? 'imports.remedy.internal', { services })}</p>
+      <p>{text(remedy, { services, name: uploader?.name })}</p>
       {code === 'import-unknown-format' && <Link href="/import">{text('imports.how')}</Link>}
     </div>
   )

@@ -2,13 +2,10 @@
 
 import { useState } from 'react'
 import { useLocation } from 'wouter'
-import { hosting } from '../../../node-core/contract/api/hosting.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
-import { people } from '../../../node-core/contract/api/social/people.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { findLink } from '../../../node-core/contract/social/links/address.ts'
-import { handle } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { openInvite } from '../../app/open-invite.ts'
 import type { Call } from '../../client.ts'
@@ -20,7 +17,7 @@ import { Modal } from '../../components/overlays/modal.tsx'
 import { NeedsProfile } from '../../components/social/needs-profile.tsx'
 import css from '../../components/social/social.module.css'
 import { useIsHostedUser } from '../../queries/hosting.ts'
-import { useProfile, useRead } from '../../queries/social.ts'
+import { bareHandle, lookUp, useSharedHost } from '../../queries/look-up.ts'
 import { acceptInvite, canAskAnyway } from './accept-invite.ts'
 import { ConnectConsent, ConnectOverInternet, useNetworkStatus } from './connect.tsx'
 import { ConnectionProgress, useShownConnections } from './connections.tsx'
@@ -75,25 +72,6 @@ interface PasteProps extends Pick<Props, 'invite'> {
   /** Called instead of showing that the network is off. Absent if the user cannot turn it on. */
   offerToConnect: (() => void) | undefined
   close(): void
-}
-
-/** The host in the user's own address, if this server has other users. */
-function useSharedHost(): string | undefined {
-  const hosts = useRead(hosting['hosting.info'], {}).data?.hosting
-  const host = useProfile().data?.profile?.handle.split('@')[1]
-  return hosts ? host : undefined
-}
-
-const bareHandle = (who: string): string | undefined => handle.safeParse(who.replace(/^@/, '')).data
-
-/** A bare handle that finds nobody is tried on this server. Only this dialog does so, because it shows the profile first. */
-function lookUp(call: Call, who: string, host: string | undefined): Promise<{ id: string }> {
-  return call(people['people.lookup'], { who }).catch((error: unknown) => {
-    const bare = bareHandle(who)
-    // A handle with a dot is first looked up as a server's name, which fails with `peer-unreachable`.
-    if (!host || !bare || !isVivimError(error, 'not-found', 'peer-unreachable')) throw error
-    return call(people['people.lookup'], { who: `${bare}@${host}` })
-  })
 }
 
 function PasteInvite({ invite, asksToConnect, offerToConnect, close }: PasteProps) {

@@ -147,6 +147,8 @@ function Deliveries() {
     if (state === 'pending' && nextAttempt === null) return text('places.state.overdue.text')
     if (trouble && (!code || code === 'peer-unreachable')) return text('trouble.held-up')
     if (state === 'pending' && code === 'peer-unreachable') return text('places.state.later')
+    // The usual text of this error is about the browser's session.
+    if (code === 'forbidden') return text('chat.tick.failed')
     return code ? errorText(errorOf({ code, text: '' }), text) : text('places.state.waiting')
   }
   return (

@@ -1,6 +1,6 @@
 /** Tests each route on request, and says what works and what to do. */
 import type { ReactNode } from 'react'
-import { networkCheck, type RouteCheck } from '../../../node-core/contract/api/network-check.ts'
+import { isUnchecked, networkCheck, type RouteCheck } from '../../../node-core/contract/api/network-check.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
@@ -8,7 +8,9 @@ import css from '../../components/social/social.module.css'
 import { useWrite } from '../../queries/write.ts'
 import { withCause } from './mail-problem.ts'
 
-function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
+function resultOf(check: RouteCheck, text: Text): string {
+  const { route, status, problem } = check
+  if (isUnchecked(check)) return text('mail.check.unchecked')
   if (status === 'off') return text('mail.check.off')
   if (status === 'ok') return text(route === 'mail' ? 'mail.check.came-back' : 'mail.check.works')
   if (route !== 'mail') return text(`mail.check.failed.${route}`)
@@ -32,7 +34,7 @@ export function useRouteCheck(label: string, only?: RouteCheck['route']): { butt
         <ErrorNotice error={error} />
         <div role="status" className={css.stack}>
           {isPending && <p className={css.soft}>{text('mail.check.running')}</p>}
-          {report && !only && (
+          {report && !only && (report.ok || !report.checks.some(isUnchecked)) && (
             <Notice kind={report.ok ? 'note' : 'warning'}>
               <p>{text(report.ok ? 'mail.check.ok' : 'mail.check.none')}</p>
             </Notice>

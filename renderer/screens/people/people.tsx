@@ -15,6 +15,7 @@ import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { useContactsApply } from '../../queries/applies.ts'
 import { isFriend } from '../../queries/contacts.ts'
 import { useFollowersApply } from '../../queries/followers-apply.ts'
+import { lookUp, useSharedHost } from '../../queries/look-up.ts'
 import { usePages, useProfile, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { WaitingInvites } from '../network/connections.tsx'
@@ -64,6 +65,7 @@ function Overview() {
   const relation = relations.find((one) => one === query.get('list')) ?? 'friends'
   const pages = usePeople(relation)
   const counts: Partial<Record<typeof relation, number>> = profile ?? {}
+  const host = useSharedHost()
   const hasContacts = useContactsApply()
   const hasFollowers = useFollowersApply()
   const has = { muted: useHasAny('muted'), blocked: useHasAny('blocked') }
@@ -81,7 +83,12 @@ function Overview() {
       <MailQuestion />
       <HelpOffers />
       <DeltaChatTrouble />
-      <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
+      <PersonPicker
+        anyone
+        find={(call, who) => lookUp(call, who, host)}
+        label={text('places.people.find')}
+        pick={({ id }) => navigate(profilePath(id))}
+      />
       <Tabs
         chosen={relation}
         choose={(list) => navigate(`/people?list=${list}`, { replace: true })}

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
@@ -63,8 +64,12 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
 }
 
 const MAX_NAME = 80
-function nameOf({ title, summary }: Share): string {
+/** A share has no name of its own if it is only pictures, or was revoked and its conversation deleted. */
+function ShareName({ share: { title, summary, created } }: { share: Share }): string {
+  const text = useText()
+  const intl = useIntl()
   const name = shownTitle(title || summary)
+  if (!name) return text('social.shares.unnamed', { time: intl.formatDate(created, { dateStyle: 'medium', timeStyle: 'short' }) })
   return name.length > MAX_NAME ? `${name.slice(0, MAX_NAME).toWellFormed()}…` : name
 }
 
@@ -83,7 +88,9 @@ function ShareList() {
           <div>
             <h2>
               <Link href={`/shares/${share.id}`}>
-                <bdi>{nameOf(share) || text('social.post')}</bdi>
+                <bdi>
+                  <ShareName share={share} />
+                </bdi>
               </Link>
             </h2>
             <ShareFacts share={share} />
@@ -141,7 +148,9 @@ function ShareDetails({ id }: { id: string }) {
   }
   return (
     <>
-      <h1 dir="auto">{nameOf(share) || text('social.post')}</h1>
+      <h1 dir="auto">
+        <ShareName share={share} />
+      </h1>
       <ShareFacts share={share} />
       <Recipients share={share} />
       <AwaitedDeletion share={share} />

@@ -1,4 +1,5 @@
 /** `vivim doctor network`: tests each route to other people. */
+import { isUnchecked } from '../../../contract/api/network-check.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 
@@ -28,9 +29,10 @@ export const doctorNetworkCommand = command({
         terminal.print(
           `${marks.failed}  macOS seems to keep VIVIM from the local network. → Allow “node” or VIVIM in System Settings → Privacy & Security → Local Network.`,
         )
-      terminal.print(
-        result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.',
-      )
+      if (result.ok || !result.checks.some(isUnchecked))
+        terminal.print(
+          result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.',
+        )
     }
     return result.ok ? 0 : 1
   },

@@ -5,7 +5,9 @@ import { person } from '../../social/person.ts'
 import { count, cursor, limitOf, pageOf, time } from '../fields.ts'
 
 export const MAX_NOTIFIED_POSTS = 100
-export const notificationLevel = z.enum(['all', 'replies', 'none']).describe('`replies`: only replies, mentions and quotes.')
+export const notificationLevel = z
+  .enum(['all', 'replies', 'none'])
+  .describe('`replies`: only replies, mentions, quotes and pins of your replies.')
 export type NotificationLevel = z.output<typeof notificationLevel>
 
 export const notification = z
@@ -13,7 +15,7 @@ export const notification = z
     id: z.string(),
     kind: z.enum([
       ...(['follow', 'follow-request', 'follow-accepted', 'request', 'report', 'takedown'] as const),
-      ...(['share', 'reply', 'like', 'reshare', 'quote', 'mention'] as const),
+      ...(['share', 'reply', 'like', 'reshare', 'quote', 'mention', 'outcome'] as const),
       ...(['circle-invite', 'circle-joined', 'circle-removed', 'circle-request'] as const),
       ...(['circle-deleted', 'circle-left', 'circle-declined'] as const),
       ...(['circle-role', 'circle-member-removed', 'circle-report'] as const),

@@ -146,7 +146,7 @@ const Content = memo(function Content({ preview, marked, pictures }: ContentProp
       <h2 key={place} className={`v-part ${css.part}`} dir="auto">
         {textAt(place).marks.length > 0 ? (
           <>
-            {headings.indexOf(index) + 1}. {show(place)}
+            {Number.parseInt(headingLine(one), 10)}. {show(place)}
           </>
         ) : (
           headingLine(one)

@@ -1,4 +1,5 @@
 /** How far a conversation is shared, with the buttons that send its corrections and new turns. */
+
 import { lazy, Suspense, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
@@ -9,6 +10,7 @@ import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
 import type { MessageId } from '../../../messages/shape.ts'
 import { useRead } from '../../../queries/social.ts'
+import { useStatus } from '../../../queries/status.ts'
 import { useWrite } from '../../../queries/write.ts'
 import { Button } from '../../button.tsx'
 import { ActionButton } from '../../forms/action-button.tsx'
@@ -43,10 +45,10 @@ export default function EarlierShares({ conversation, updated }: { conversation:
 }
 
 /** Why a share cannot be compared with its conversations. */
-function obstacleOf(error: unknown): MessageId | undefined {
+function obstacleOf(error: unknown, isIncomplete: boolean): MessageId | undefined {
   if (isVivimError(error, 'too-large')) return 'updates.ended.full'
   if (isVivimError(error, 'private-conversation')) return 'updates.private'
-  if (isVivimError(error, 'not-found')) return 'updates.deleted'
+  if (isVivimError(error, 'not-found')) return isIncomplete ? 'updates.not-copied' : 'updates.deleted'
   // A session that may only read is offered nothing.
   return error && !isVivimError(error, 'forbidden') ? 'updates.unknown' : undefined
 }
@@ -67,7 +69,7 @@ function ShareProgress({ share, items, updated }: ProgressProps) {
   const { id, messages } = share
   const isFollowed = following !== undefined && !following.ended
   const { preview, error } = useComparison(id, isFollowed)
-  const obstacle = obstacleOf(error)
+  const obstacle = obstacleOf(error, useStatus().data?.account.incomplete === true)
   const isCurrent = preview && isUpToDate(preview)
   const isBeingSent = isFollowed && following.automatic && preview?.reasons.length === 0
   const behind = isCurrent || isBeingSent ? undefined : preview

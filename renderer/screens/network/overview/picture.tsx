@@ -49,7 +49,9 @@ export function Picture({ home }: { home: string | null }) {
     ...device,
     href: '/settings/devices',
     icon: <Tile icon={deviceIcons[device.kind]} />,
-    caption: captionOf(device, text),
+    // Only requests show that a phone or a browser is there, and it makes none while its user reads.
+    caption:
+      device.path || device.kind === 'desktop' || device.kind === 'server' ? captionOf(device, text) : text('overview.line.idle'),
   }))
   // Show monograms, because a friend's picture would have to be fetched from their node.
   const friends = links.friends.map((friend) => ({

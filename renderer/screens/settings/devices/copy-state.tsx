@@ -3,11 +3,17 @@ import { useText } from '../../../app/language/language.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import { EntryFact } from '../../../components/parts.tsx'
 import { useCopyOn } from '../../../queries/computers.ts'
+import type { Device } from '../../../queries/devices.ts'
+
+interface Props {
+  device: Pick<Device, 'did' | 'lastSynced'>
+  server: HomeServer | undefined
+}
 
 /** Whether another computer is synced with this one, or how much is still to copy. Renders nothing for other devices. */
-export function CopyState({ device, server }: { device: string; server: HomeServer | undefined }) {
+export function CopyState({ device: { did, lastSynced }, server }: Props) {
   const text = useText()
-  const { missing: said, asOf } = useCopyOn(device) ?? {}
+  const { missing: said, asOf } = useCopyOn(did) ?? {}
   // A server that does not answer may have lost its data since it said that it has everything.
   const missing = server && !server.here ? (server.missing ?? (said || null)) : said
   if (missing === undefined) return null
@@ -17,11 +23,21 @@ export function CopyState({ device, server }: { device: string; server: HomeServ
         {text('nodes.synced')} <TimeAgo time={asOf} /> · {text('devices.copy.away')}
       </EntryFact>
     )
-  const words =
-    missing === null
-      ? text('devices.copy.unknown')
-      : missing > 0
-        ? text(server ? 'server.copying' : 'devices.copy.left', { count: missing })
-        : text(server ? 'server.whole' : 'devices.copy.whole')
-  return <EntryFact>{words}</EntryFact>
+  if (missing === 0) return <EntryFact>{text(server ? 'server.whole' : 'devices.copy.whole')}</EntryFact>
+  if (missing !== null) {
+    const id = server ? 'server.copying' : asOf === undefined ? 'devices.copy.left' : 'devices.copy.apart'
+    return <EntryFact>{text(id, { count: missing })}</EntryFact>
+  }
+  // A server's entry gives its own times.
+  const time = server ? undefined : (lastSynced ?? asOf)
+  return (
+    <EntryFact>
+      {time !== undefined && (
+        <>
+          {text(lastSynced === null ? 'trouble.heard' : 'nodes.synced')} <TimeAgo time={time} /> ·{' '}
+        </>
+      )}
+      {text('devices.copy.unknown')}
+    </EntryFact>
+  )
 }

@@ -232,7 +232,7 @@ export function DeviceEntry(props: {
         )
       }
     >
-      {!isReplaced && <CopyState device={did} server={server} />}
+      {!isReplaced && <CopyState device={device} server={server} />}
       <EntryFact>
         {text(`devices.kind.${shownKind}`)}
         {capabilities.includes('grant') && ` · ${text('devices.full')}`}
