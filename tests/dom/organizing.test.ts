@@ -47,7 +47,7 @@ it('shows the overview in the welcome once an import finishes there', async () =
   await shows('10 results')
 })
 
-it('opens a subject again after a reload, by an address without its words', async () => {
+it('opens a subject after a reload and a failed read, by an address without its words', async () => {
   const { node } = await library()
   await openApp(node)
   await press(/^Marathon/)
@@ -55,7 +55,13 @@ it('opens a subject again after a reload, by an address without its words', asyn
   const address = location.pathname + location.search
   expect(address).not.toMatch(/marathon/i)
   forgetEntryStates()
-  await openApp(node, address)
+  let isDown = true
+  await openApp(node, address, {
+    intercept: (route, send) => (isDown && route.includes('/subjects') ? Promise.reject(new TypeError('fetch failed')) : send()),
+  })
+  const again = await screen.findByRole('button', { name: 'Try again' })
+  isDown = false
+  await user.click(again)
   await shows('10 results')
   await fill(screen.getByRole('searchbox'), 'second')
   await shows('1 result')

@@ -49,7 +49,7 @@ export default function Search() {
   const text = useText()
   const intl = useIntl()
   const now = useNow(hour)
-  const { words, setWords, filters, setFilters, name } = useSearchWords()
+  const { words, setWords, filters, setFilters, name, source } = useSearchWords()
   const [order, setOrder] = useEntryState<'rank' | 'newest'>('order', 'rank')
   const [scope, setScope] = useEntryState<(typeof scopes)[number]>('scope', 'all')
   const [expandedFor, setExpandedFor] = useEntryState('expanded', '')
@@ -238,7 +238,13 @@ export default function Search() {
         {asking && <CopyLimits className={css.foot} />}
         {others.data?.pages[0]?.indexing && <p className={css.foot}>{text('search.indexing')}</p>}
       </header>
-      {!asking && (
+      {!asking && source?.isLoading && <Loading />}
+      {!asking && source?.error && (
+        <div className={css.column}>
+          <ErrorNotice error={source.error} again={() => void source.refetch()} />
+        </div>
+      )}
+      {!asking && !source?.isLoading && !source?.error && (
         <SearchStart
           choose={(chosen) => {
             setWords(chosen)

@@ -24,7 +24,8 @@ export function useSearchWords() {
   }, [setWords, setNamed])
 
   const [address, setAddress] = useSearchParams()
-  const saved = useSavedSearches().data?.find(({ id }) => id === address.get('saved'))
+  const searches = useSavedSearches()
+  const saved = searches.data?.find(({ id }) => id === address.get('saved'))
   const subjectId = address.get('subject')
   const subjects = useRead(libraryOverview['library.subjects'], {}, { enabled: subjectId !== null && subjectId !== named?.id })
   const given = saved ?? subjects.data?.items.find(({ id }) => id === subjectId)
@@ -42,6 +43,8 @@ export function useSearchWords() {
   return {
     words,
     filters,
+    /** The read that gives the words of the address's subject or saved search. */
+    source: address.has('saved') ? searches : subjectId === null ? undefined : subjects,
     /** Set while the words are those of a subject or a saved search. They are complete, so nothing near them is wanted. */
     name: named?.q === words ? named.name : undefined,
     setWords(next: string): void {
