@@ -56,6 +56,23 @@ it('gives agents the brief and the tools after the checkout is deleted, until an
   expect([left, existsSync(join(machine.data, 'store.db')), existsSync(join(machine.data, 'running'))]).toEqual([[], true, false])
 })
 
+it('replaces an outdated copy and its Node when `npm start` is about to open the app', { timeout: 120_000 }, async (context) => {
+  await requires(context, 'posix')
+  await using machine = await newMachine({ bare: true })
+  const [launcher, copy] = [inHome(machine, '.local/lib/vivim/vivim'), '0.9.0-copy-abcdef']
+  mkdirSync(join(launcher, '..', copy), { recursive: true })
+  writeFileSync(launcher, `#!/bin/sh\n# VIVIM 0.9.0, schema 28, build 0, in ${copy}\necho 0.9.0\n`, { mode: 0o700 })
+  writeFileSync(join(launcher, '../stores'), `${machine.data}\n`)
+  const options = { env: machine.environment, encoding: 'utf8' } as const
+  const script = 'await (await import(process.argv[1])).refreshCommand(process.argv[2])'
+  const offer = join(root, 'resources/scripts/app-offer.mjs')
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+
+  const { stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script, offer, machine.data], options)
+  expect(stderr).toContain(`VIVIM ${version} is installed.`)
+  expect(spawnSync(launcher, ['--version'], options).stdout).toContain(version)
+})
+
 it('does not call an undo complete if a read-only file keeps its entry', { timeout: 120_000 }, async (context) => {
   await requires(context, 'posix')
   await using machine = await newMachine({ bare: true })
