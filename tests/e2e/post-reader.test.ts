@@ -70,7 +70,11 @@ it('opens a post at its new messages only if it was read before', async (context
   await expect.poll(async () => (await bo.call('people.list', { relation: 'followers' })).items).toHaveLength(1)
   const session = claudeSession(testFolder())
   for (let n = 1; n <= 40; n++) session.turn(`Question ${n}?`, `Answer ${n}.`)
-  const { id } = await bo.call('shares.create', { items: [await session.importInto(bo)], policy: { public: true } })
+  const { id } = await bo.call('shares.create', {
+    items: [await session.importInto(bo)],
+    highlight: 'Answer 1.',
+    policy: { public: true },
+  })
   const received = async () => (await call('feed.list', {})).items[0]
   await expect.poll(received).toBeDefined()
   session.turn('And last?', 'The end.')
