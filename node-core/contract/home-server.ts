@@ -65,8 +65,5 @@ export const composeFile = (address: string, link: string, image: string | null,
     stop_grace_period: 1m
 `
 
-/** The detail of the `conflict` with which a request to a server of an earlier release fails. */
-export const UPDATE_SERVER = 'Update VIVIM on the home server first.'
-
 /** Only a node's first accounts get mailboxes, because the public relays are volunteers'. */
 export const MAX_MAIL_ACCOUNTS = 5

@@ -37,7 +37,7 @@ const kinds = {
     tray: 'sync',
   },
   'needs-update': {
-    text: 'Your computer “{subject}” runs a VIVIM before 0.9.0. Its assistants may read private conversations, and it may bring deleted ones back.',
+    text: 'Your computer “{subject}” runs a VIVIM before 0.10.0. Its assistants may read private conversations, and it may bring deleted ones back.',
     action: 'Update VIVIM on it.',
     screen: '/settings/devices',
   },

@@ -67,7 +67,7 @@ async function send(connection: Connection, capture: Capture, mode: ReadMode): P
   return response?.ok ? { saved: await response.json(), origins: [] } : await faultOf(response)
 }
 
-/** The files that the node lacks. Returns all if the node cannot say: it is older than 0.9.0, or the save is still queued. */
+/** The files that the node lacks. Returns all if the node cannot say, as while the save is still queued. */
 async function missingAmong(connection: Connection, saved: Captured, pointers: string[]): Promise<string[]> {
   if (saved.deleted || pointers.length === 0) return []
   const response = await callNode(connection, '/files', JSON.stringify({ import: saved.import, pointers }))

@@ -21,8 +21,6 @@ export type Mismatch = 'extension-older' | 'node-older'
 export async function exchangeVersions(connection: Connection): Promise<Mismatch | undefined> {
   const own = EXTENSION_VERSION
   const response = await callNode(connection, '/version', JSON.stringify({ version: own }))
-  // A node before 0.9.0 lacks the route.
-  if (response?.status === 404) return 'node-older'
   const other = (response?.ok && textAt(await response.json().catch(() => undefined), 'version')) || ''
   return isOlderVersion(own, other) ? 'extension-older' : isOlderVersion(other, own) ? 'node-older' : undefined
 }

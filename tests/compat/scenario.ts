@@ -142,7 +142,6 @@ export function constructedSamples(
     'feed.reply-update': { body: sent('feed.reply') },
     'feed.member-reply': { body: { post, proof: bytes(200) } },
     'feed.member-reply-delete': { body: { post, key: 'key' } },
-    'post.knows-additions': { body: {}, reply: true },
     'federation.moved': { body: { from: 'https://old.example' } },
     'federation.quote-answer': { body: { post: circlePost, actor, quote: `${actor}/1`, request: `${actor}/2`, allowed: true } },
     'people.block': { body: { active: true } },

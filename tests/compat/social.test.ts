@@ -20,7 +20,7 @@ import { socialSnapshot } from './snapshot.ts'
 
 const kinds = await wireKinds(join(import.meta.dirname, '../..'))
 
-/** Only nodes up to 0.2.0 used these. */
+/** Release 0.10.0 sends none of these. */
 const droppedTypes = new Set([
   'chats.get-roster',
   'chats.restored',
@@ -29,6 +29,7 @@ const droppedTypes = new Set([
   'circle.key-wanted',
   'circle.refresh',
   'people.get-relations',
+  'post.knows-additions',
   'reconcile.compare',
   'reconcile.fetch',
 ])

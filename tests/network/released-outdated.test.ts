@@ -6,14 +6,13 @@ import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 
-const cases = [
-  ['0.8.0', true],
-  ['0.9.0', false],
-] as const
 const isWarned = async ({ call }: ProcessNode) =>
   (await call('problems.list', { all: true })).items.some(({ kind }) => kind === 'needs-update')
 
-it.for(cases)('marks a friend on %s as outdated: %s', async ([version, isOutdated], context) => {
+it.for([
+  ['0.8.0', true],
+  ['0.10.0', false],
+] as const)('marks a friend on %s as outdated: %s', async ([version, isOutdated], context) => {
   await requires(context, 'release')
   await using friend = await userOn(await releasedMachine({}, releases[version]), 'bo')
   await using ada = await userOn(await newMachine(), 'ada')
@@ -23,7 +22,12 @@ it.for(cases)('marks a friend on %s as outdated: %s', async ([version, isOutdate
   expect((await details()).outdated ?? false).toBe(isOutdated)
 })
 
-it.for(cases.flatMap((one) => [[...one, 'released'] as const, [...one, 'current'] as const]))(
+it.for([
+  ['0.8.0', true, 'released'],
+  ['0.9.0', true, 'current'],
+  ['0.10.0', false, 'released'],
+  ['0.10.0', false, 'current'],
+] as const)(
   'syncs with an own computer on %s, and lists a problem (%s), when the %s one connects',
   async ([version, isOutdated, caller], context) => {
     await requires(context, 'release')

@@ -8,7 +8,7 @@ import type { ReplicatedNode } from './replicated-node.ts'
 
 /** Longer than the pause between the syncs of an idle node. */
 const RECENT_MS = 40_000
-/** Since 0.9.0, a node that has all events leaves out `lacks` only in the first requests of a sync. */
+/** Release 0.10.0 leaves out `lacks` in the first requests of a sync. */
 const UNCOUNTED_IF_OUTDATED = 4
 
 export interface Connection {
@@ -24,7 +24,7 @@ export interface Connection {
   onlySyncs: boolean
   /** Its release, if it has stated one in an answer. */
   version: string | undefined
-  /** Its answers or requests show that it runs a release before 0.9.0. */
+  /** Its answers state no release, as before 0.10.0, or its requests keep leaving out `lacks`, as before 0.9.0. */
   isOutdated: boolean
 }
 /** `isWhole`: the caller has all events of this node. */
@@ -59,8 +59,7 @@ export function createConnections(time: Clock, followed: (account: number) => re
         heard: Math.max(caller?.at ?? 0, ...own.map(({ lastSynced }) => lastSynced ?? 0)),
         onlySyncs: syncOnly.get(`${account} ${device}`) === true,
         version: own.find(({ state }) => state.version)?.state.version,
-        isOutdated:
-          own.some(({ state }) => state.clock && !state.takesLacks) || (caller?.uncounted ?? 0) >= UNCOUNTED_IF_OUTDATED,
+        isOutdated: own.some(({ state }) => state.clock && !state.version) || (caller?.uncounted ?? 0) >= UNCOUNTED_IF_OUTDATED,
         state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
       }
     },

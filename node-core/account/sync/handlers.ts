@@ -54,7 +54,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       const held = await readLogSnapshot(reader, id)
       const whole = held.heads.every(({ device, seq }) => seq <= (vectorClock[device] ?? 0))
       if (call.device) parts.connections?.heard(id, call.device, { clock: vectorClock, lacks, isWhole: whole })
-      // A node does not send `lacks` in its first request, or while it joins. Only nodes send `newest`.
+      // A node sends no `lacks` while it joins, nor does 0.10.0 in its first request. Only nodes send `newest`.
       const mayLack = lacks === undefined ? times.newest !== undefined && (cursor === null || scope !== undefined) : lacks > 0
       if (call.device && whole && !mayLack) await acknowledged?.note(id, call.device)
       const { sealer } = keysOf(id)

@@ -57,16 +57,14 @@ export interface PeerState {
   clock: VectorClock | undefined
   /** How many chunks and blobs the peer lacked at that clock. */
   lacks?: number | undefined
-  /** Whether the peer wants to know how many chunks and blobs this node lacks. */
-  takesLacks?: boolean | undefined
   /** The peer's release, if it states one. */
   version?: string | undefined
 }
-export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined, lacks: undefined, takesLacks: undefined })
+export const unknownPeer = (): PeerState => ({ cursor: null, clock: undefined, lacks: undefined })
 
 /** The field `lacks` for a request. Read the request's vector clock first, so that the count covers all its events. */
-export const ownLacks = async ({ filling }: OutboundDeps, { takesLacks }: PeerState): Promise<{ lacks?: number }> =>
-  filling && takesLacks ? { lacks: await filling.count() } : {}
+export const ownLacks = async ({ filling }: OutboundDeps): Promise<{ lacks?: number }> =>
+  filling ? { lacks: await filling.count() } : {}
 
 /** Exchanges events until neither node has more to send. Throws peer and storage errors. */
 export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: AbortSignal): Promise<SyncReport> {
@@ -92,11 +90,11 @@ export async function syncOnce(parts: OutboundDeps, state: PeerState, signal: Ab
         vectorClock: counted(before),
         changes,
         ...(await clocks.times()),
-        ...(await ownLacks(parts, state)),
+        ...(await ownLacks(parts)),
       },
       signal,
     )
-    Object.assign(state, { lacks: first.lacks, takesLacks: first.takesLacks, version: first.version })
+    Object.assign(state, { lacks: first.lacks, version: first.version })
     if (await clocks.heard?.(first)) {
       Object.assign(state, { clock: first.vectorClock, cursor: null })
       continue

@@ -120,7 +120,7 @@ function createLiveExchange(parts: LiveDeps, state: PeerState, link: SharedLink,
     /** Sends the local vector clock, which subscribes to new events. */
     async begin(): Promise<void> {
       const vectorClock = clockOf(await readLogSnapshot(reader, account.id))
-      ask({ cursor: state.cursor, vectorClock, changes: [], ...(await ownLacks(parts, state)) })
+      ask({ cursor: state.cursor, vectorClock, changes: [], ...(await ownLacks(parts)) })
     },
     /** Sends the events the peer is missing. */
     async sendChanges(): Promise<boolean> {
@@ -132,7 +132,7 @@ function createLiveExchange(parts: LiveDeps, state: PeerState, link: SharedLink,
       if (!state.clock || !hasUnsentEvents(held, state.clock, noChains)) return true
       const { events, more } = await readMissingEvents(reader, account, held, state.clock, 0)
       again = more
-      return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events, ...(await ownLacks(parts, state)) })
+      return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events, ...(await ownLacks(parts)) })
     },
     /** Handles a message from the peer. */
     async receive({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {

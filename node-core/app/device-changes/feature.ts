@@ -11,7 +11,6 @@ import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Computers } from '../../network/computers/index.ts'
 import type { Devices } from '../devices.ts'
 import { internalApi } from '../internal-api.ts'
-import { confirmKept } from './confirm-kept.ts'
 import { listChanges, voidEventsOf } from './list.ts'
 
 interface DeviceChangesDeps {
@@ -59,7 +58,6 @@ export function createDeviceChanges(
       await resume(account)
     }
     seen.set(account, now)
-    await confirmKept(context, account)
     if (found.size > 0 || now.names !== before.names) problems.changed(account)
   }
   const review = (account: Did): void => tasks.run(account, () => look(account))

@@ -11,8 +11,7 @@ import type { Api } from '../../contract/api/index.ts'
 import { missingOn } from '../../contract/api/nodes.ts'
 import { pairings } from '../../contract/api/pairings.ts'
 import { type JoiningServer, personCode, type serverPairingMethods, servers } from '../../contract/api/servers.ts'
-import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
-import { UPDATE_SERVER } from '../../contract/home-server.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { decoded, type Handlers } from '../../contract/method.ts'
 import type { UserProblem } from '../../contract/problem-kinds.ts'
@@ -28,7 +27,6 @@ const builtImage = typeof VIVIM_IMAGE === 'string' ? VIVIM_IMAGE : ''
 
 const MAX_SERVERS = 30
 
-const needsUpdate = (): VivimError => new VivimError('conflict', UPDATE_SERVER)
 const newKey = z.object({ device: did, encryption: z.string() })
 
 type Extended = Pick<Api, (typeof serverPairingMethods)[number] | 'devices.list'>
@@ -167,13 +165,6 @@ export function createManaging(
     return { id: keys.device, formerRevoked: revoked !== undefined }
   }
 
-  /** Error: `conflict` for a server of 0.7.0, which knows only pairing. */
-  async function findCurrent(asked: Did, device: Did): Promise<ReportedServer> {
-    const server = await find(asked, device)
-    if (!server.people) throw needsUpdate()
-    return server
-  }
-
   context.problems.derive(async (asked) =>
     (await serversOf(asked)).flatMap((server): UserProblem[] => {
       const subject = server.device.name
@@ -223,7 +214,7 @@ export function createManaging(
       },
       'servers.authorize': ({ device }, caller) => exclusive(async () => await authorize(await find(caller.account, device))),
       async 'servers.add-person'({ device, circle }, caller) {
-        const server = await findCurrent(caller.account, device)
+        const server = await find(caller.account, device)
         if (!(await call('profile.get', {})).profile) throw new VivimError('profile-needed')
         // The circle may be new.
         await syncWith(server)
@@ -233,7 +224,7 @@ export function createManaging(
         return { link: `http://${server.address}/#join=${code}`, expires, fingerprint: certificate?.fingerprint ?? null }
       },
       async 'servers.set-address'({ device, ...address }, caller) {
-        const server = await findCurrent(caller.account, device)
+        const server = await find(caller.account, device)
         const result = servers['servers.set-address'].output.parse(await ask(server, 'set-address', JSON.stringify(address)))
         await syncWith(server)
         return result
@@ -241,10 +232,7 @@ export function createManaging(
       async 'servers.back-up'({ device }, caller) {
         const server = await find(caller.account, device)
         await syncWith(server)
-        const answer = await ask(server, 'back-up', '').catch((error: unknown) => {
-          // Servers up to 0.8.0 refuse this action as a bad request. Their reports do not list what they support.
-          throw isVivimError(error, 'bad-request') && server.version !== config.version ? needsUpdate() : error
-        })
+        const answer = await ask(server, 'back-up', '')
         await syncWith(server)
         return servers['servers.back-up'].output.parse(answer)
       },

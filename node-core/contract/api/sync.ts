@@ -88,7 +88,7 @@ const request = z.strictObject({
     .default([])
     .describe('Events that this node lacks, authored or relayed by the caller.'),
   scope: syncScope.optional().describe('Absent: everything.'),
-  lacks: count.optional().describe('The number of chunks and files that the caller lacks. Only after `takesLacks`.'),
+  lacks: count.optional().describe('The number of chunks and files that the caller lacks.'),
   ...times,
 })
 export type SyncRequest = z.output<typeof request>
@@ -109,7 +109,7 @@ export const syncResponse = z.object({
   merkleRoot: bytes(32).describe('A hash of all chain heads. Compare it when `more` is false.'),
   more: z.boolean(),
   lacks: count.optional().describe('The number of chunks and files missing on this node, if checked. Send them with sync.fill.'),
-  takesLacks: z.literal(true).optional().describe('Requests may have `lacks`, which releases up to 0.8.0 refuse.'),
+  takesLacks: z.literal(true).optional().describe('Always present. Without it, release 0.10.0 sends no `lacks`.'),
   version: z.string().max(100).optional().describe('This node’s release. Absent up to 0.9.0.'),
   rejected: z.array(rejected).describe('Rejected changes. All others are durably stored.'),
   ...times,

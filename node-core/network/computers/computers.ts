@@ -16,7 +16,6 @@ import { createHome } from './home.ts'
 import { createJournal } from './journal.ts'
 import { createPairs, type Pair } from './pairs.ts'
 import { createPreference } from './preference.ts'
-import { protectionOf } from './protection.ts'
 import { createReceiving } from './receiving.ts'
 import { createRevokedMail } from './revoked-mail.ts'
 import { createSending } from './sending.ts'
@@ -33,7 +32,7 @@ const LAST_WAIT_MS = 4000
 export interface Computers {
   /** Starts to mail changes to a computer that has just copied the log up to `events`. */
   add(account: Did, device: Did, events: VectorClock): Promise<void>
-  /** The other computers that are known to run a release before 0.9.0, which does not enforce every restriction. */
+  /** The other computers that are known to run a release before 0.10.0, which does not enforce every restriction. */
   outdated(account: Did): Promise<OwnNode[]>
   /** Whether conversations of another computer may be missing here. */
   isIncomplete(account: Did): Promise<boolean>
@@ -101,14 +100,14 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     const instance = context.instance.did
     const listed = await records(account).get(computerRecords, device)
     const isUsed = (await mail.addresses(account)).length > 0
-    if (isUsed ? listed?.instance === instance && listed.appliesKept : !listed) return
+    if (isUsed ? listed?.instance === instance : !listed) return
     const former = await context.reader.all<{ device: Did }>('SELECT device FROM delivery_home WHERE account = ?', [id])
     const events = await log.clock(account)
     await records(account).update(async (batch) => {
       // Announce the keys now. Other computers assume that a listed computer without period keys runs an earlier release.
       if (isUsed) await delivery.periodKeys.announce(batch, account)
       for (const one of [...former, { device }]) batch.delete(computerRecords, one.device)
-      if (isUsed) batch.put(computerRecords, device, { instance, events, appliesKept: true })
+      if (isUsed) batch.put(computerRecords, device, { instance, events })
     })
   }
 
@@ -264,11 +263,13 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     isIncomplete,
     async outdated(account) {
       const byMail = new Set<Did>()
-      for (const pair of await pairsOf(account))
-        if ((await protectionOf(delivery, pair, clock.now())) === 'lasting') byMail.add(pair.computer.device)
-      return (await delivery.otherNodes(account)).filter(
-        ({ device }) => byMail.has(device) || deps.connectionTo(account, device).isOutdated,
-      )
+      for (const { computer, state } of await pairsOf(account))
+        if (state.heard && !state.heard.version) byMail.add(computer.device)
+      return (await delivery.otherNodes(account)).filter(({ device }) => {
+        const { version, isOutdated } = deps.connectionTo(account, device)
+        // The last mail may be older than the computer's update.
+        return isOutdated || (byMail.has(device) && !version)
+      })
     },
     collectRevoked: deps.revokedMail.collect,
     async readWaitingMail(account) {

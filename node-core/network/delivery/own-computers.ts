@@ -16,8 +16,6 @@ const listingSchema = z.object({
   instance: did.optional(),
   /** Its vector clock when it was listed. */
   events: z.record(z.string(), count),
-  /** Always true. Without it, release 0.9.0 says that this computer needs an update. */
-  appliesKept: z.boolean().optional(),
 })
 /** By device. */
 export const computerRecords = defineCollection({

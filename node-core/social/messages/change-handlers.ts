@@ -48,14 +48,12 @@ export function changeHandlers(
     const own = target.reactions?.find(({ from }) => from === account)
     if (change.kind === 'react' ? change.emoji === (own?.emoji ?? '') : change.kind === 'edit' && text === target.text) return
     const place = await history.nextPlace(account, chat)
-    // Nodes of version 0.1.0 let the latest time win.
-    const time = Math.max(place.time, (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
     const key = toBase32(random(16))
     // A deletion goes to every member, because one who was added later may have been a member before.
     const audience = { withheld: target.withheld, targetOrder: change.kind === 'delete' ? undefined : orderOf(target) }
-    const stamp = { ...place, ...audience, time, order: Math.max(place.order, time) }
     const fresh: StoredMessage = {
-      ...stamp,
+      ...place,
+      ...audience,
       id: messageId(chat.id, account, key),
       chat: chat.id,
       from: account,

@@ -69,7 +69,7 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, pa
     if (claimed !== undefined && claimed <= MAX_ORDER) return claimed
     const end = await history.end(account, chat)
     if (claimed !== undefined) return Math.min(claimed, Math.max(MAX_ORDER, end.order + MAX_STEP))
-    // Version 0.1.0 sends only a time.
+    // A message that version 0.1.0 stored has only a time, also when a later release sends it again.
     return time >= Math.min(end.time, clock.now()) ? Math.max(time, end.order + 1) : time
   }
 

@@ -62,7 +62,7 @@ export const change = z.discriminatedUnion('kind', [
 ])
 export type Change = z.output<typeof change>
 
-/** Where a message belongs. Version 0.1.0 sends none of this, and `time` is the order of its messages. */
+/** Where a message belongs. One that version 0.1.0 stored has none of this, and its `time` is its order. */
 const place = z
   .object({
     /** Above the order of everything that the writer had seen, and otherwise the time. Messages are sorted by it. */

@@ -75,7 +75,7 @@ export function createSharing(
   Feature<typeof methods & typeof shareUpdates & typeof shareInvites & typeof posts & typeof consents & typeof restoredLinks> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
-  const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
+  const additions = createAdditions(context, (account, blob) => readBlob({ context }, account, blob))
   const incomplete = createIncompleteShares(context)
   const base: AllServices = {
     context,

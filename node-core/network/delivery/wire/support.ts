@@ -1,7 +1,7 @@
 /** Additions to the protocol that a contact card announces. Pure. */
 import { z } from 'zod'
 
-/** Each name is permanent. Release 0.9.0 leaves out the steps that a card does not announce. */
+/** Each name is permanent, because other programs may leave out the steps that a card does not announce. */
 export const supportedHere = [
   /** Keeps a circle's key, posts and group messages that arrive before a membership is confirmed. */
   'early-join',

@@ -44,11 +44,6 @@ const proofs = z.array(postProof).max(MAX_PROOFS).optional()
 export const MAX_ADDITION_BYTES = 128 * 1024
 /** Rebuilds the post's package from the one that the recipient was sent before. Earlier releases ignore it. */
 const addition = bytes.refine(({ length }) => length <= MAX_ADDITION_BYTES).optional()
-/**
- * Asks whether the recipient can apply a package addition. Release 0.9.0 asks, and sends updates less often if refused.
- * @since 0.2.0
- */
-export const postAdditionsKnown = defineRequest('post.knows-additions', control.noContent, z.object({}), z.boolean())
 
 /** A public post, or any post of a Fediverse account. @since 0.1.0 */
 export const postPublish = defineMessage('post.publish', 'public', wirePost.extend({ proofs }), { stream: byKey, tracked: true })

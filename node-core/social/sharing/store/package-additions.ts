@@ -11,16 +11,10 @@ import { applyAddition, openAddition, sealAddition } from '../../../contract/soc
 import type { PackageRef } from '../../../contract/social/post.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { blobIdOf } from '../../../crypto/blob-id.ts'
-import type { Delivery } from '../../../network/delivery/index.ts'
-import { MAX_ADDITION_BYTES, postAdditionsKnown } from '../rules/messages.ts'
+import { MAX_ADDITION_BYTES } from '../rules/messages.ts'
 
 /** A package that is further than this from a stored one is downloaded instead. */
 const MAX_CHAIN = 50
-
-interface AdditionsDeps {
-  context: ContextWith<'blobs' | 'clock' | 'random' | 'storage'>
-  delivery: Pick<Delivery, 'answer'>
-}
 
 type ReadPackage = (account: Did, blob: BlobId) => Promise<Uint8Array | undefined>
 
@@ -34,7 +28,7 @@ export interface Additions {
   forget(account: Did, id: string): Promise<void>
 }
 
-export function createAdditions({ context, delivery }: AdditionsDeps, read: ReadPackage): Additions {
+export function createAdditions(context: ContextWith<'blobs' | 'clock' | 'random' | 'storage'>, read: ReadPackage): Additions {
   const time = (): number => context.clock.now()
   const received = createCache<{ id: string; sealed: Uint8Array }>(context, {
     name: 'sharing.addition',
@@ -44,7 +38,6 @@ export function createAdditions({ context, delivery }: AdditionsDeps, read: Read
     groups: ({ id }) => [id],
     limits: () => ({ items: 5000, bytes: 32 * 1024 * 1024, age: 7 * DAY }),
   })
-  delivery.answer(postAdditionsKnown, () => true)
 
   async function rebuild(account: Did, id: string, ref: PackageRef, depth: number): Promise<Uint8Array | undefined> {
     const stored = depth < MAX_CHAIN ? await received.get(account, `${id} ${ref.blob}`) : undefined
