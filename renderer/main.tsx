@@ -153,6 +153,7 @@ async function start(): Promise<void> {
     if (connection.state.device) void offline.open(session.device).then(async () => (await offline.layer())?.retry())
     if (session.device)
       import('./connection/peer-addresses.ts')
+        // biome-ignore lint/plugin: reads the node's addresses, outside any component.
         .then(({ learnPeerAddresses }) => learnPeerAddresses(base.call, connection))
         .catch(() => {})
     // Signed in by link without a device key, so stop reporting the cache as evicted.

@@ -79,7 +79,7 @@ export interface Method {
   readonly permission?: Permission
   /** Required if a token has the rights to call it. Without it, tokens and assistants are refused. */
   readonly reads?: Reads
-  /** The subjects that its result shows. The app reloads a result when one of them changes, and without `shows` after every change. */
+  /** The subjects that its result shows. The window reloads the result when one of them changes. See {@link ReadMethod}. */
   readonly shows?: Shows
   /** Whether an add-only token may call it. Such a token can call nothing else. */
   readonly addOnly?: true
@@ -99,6 +99,9 @@ export interface Method {
    */
   readonly errors: readonly ErrorCode[]
 }
+
+/** A method whose result the window or a phone may keep, because it says which changes outdate that result. */
+export type ReadMethod = Method & { readonly shows: Shows }
 
 type Declared = { callers: 'open' | 'local' } | { capability: 'admin' } | { reads: Reads }
 

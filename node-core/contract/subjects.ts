@@ -35,9 +35,9 @@ export type Subject = z.output<typeof subject>
 
 /**
  * The subjects that a result shows. A kind, such as `chat`, means every subject of that kind. `named chat` means only
- * those whose id occurs in the input or the result. With an empty list, no change reloads the result.
+ * those whose id occurs in the input or the result. With an empty list, no change reloads the result, and with `everything` each does.
  */
-export type Shows = readonly (SubjectKind | `named ${(typeof namedKinds)[number]}`)[]
+export type Shows = 'everything' | readonly (SubjectKind | `named ${(typeof namedKinds)[number]}`)[]
 
 /** Beyond this many, subjects stand for everything. */
 export const MAX_SUBJECTS = 100
@@ -60,9 +60,9 @@ export function joinSubjects(first: readonly Subject[], second: readonly Subject
 
 const covers = (one: Subject, other: Subject): boolean => one.kind === other.kind && (one.id === undefined || one.id === other.id)
 
-/** Whether a result that `shows` some subjects is out of date. One that declares nothing is outdated by every change. */
-export function isOutdated(shows: Shows | undefined, changed: readonly Subject[], names: (id: string) => boolean): boolean {
-  if (!shows) return changed.length > 0
+/** Whether a result that `shows` some subjects is out of date. */
+export function isOutdated(shows: Shows, changed: readonly Subject[], names: (id: string) => boolean): boolean {
+  if (shows === 'everything') return changed.length > 0
   return changed.some(
     ({ kind, id }) => shows.includes(kind) || (shows.some((one) => one === `named ${kind}`) && (id === undefined || names(id))),
   )

@@ -29,6 +29,7 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
   let shared = false
   const at = (place: string) => texts.get(place) ?? ''
   const tell = (place: string) => {
+    // biome-ignore lint/plugin: the store of drafts is no component, and saves without being asked.
     if (shared) void host.call('drafts.keep', { place, text: at(place).slice(0, MAX_DRAFT_LENGTH) }).catch(() => undefined)
   }
   const write = (place: string, text: string) => {
@@ -50,6 +51,7 @@ export function createDrafts(host: Pick<Host, 'offers' | 'call'>, page: EventTar
     async restore() {
       if (shared || !host.offers('drafts.load')) return
       // Fails if the window was locked again; the next unlock retries.
+      // biome-ignore lint/plugin: a read before anything is shown.
       const held = await host.call('drafts.load', undefined).catch(() => undefined)
       if (!held || shared) return
       // Append anything the user typed while the node was starting.

@@ -51,6 +51,7 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
       const next = JSON.stringify(state)
       if (next === reported) return
       reported = next
+      // biome-ignore lint/plugin: it only tells the shell's menu what applies.
       void host.call('commands.state', state).catch(() => undefined)
     }
     // Batch registry changes from the same tick.

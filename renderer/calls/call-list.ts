@@ -34,6 +34,7 @@ function createCallList(client: Client) {
       else if (phase === 'ended' && !needsAttention) setTimeout(() => dismiss(start.id), OUTCOME_MS)
       changed()
     }
+    // biome-ignore lint/plugin: a call's signalling outlives the component that started it.
     const call = new PeerCall(client.call, onChange, start)
     for (const { state } of entries) if (state.phase === 'ended' && !state.received) open.delete(state.id)
     open.set(start.id, call)

@@ -13,7 +13,7 @@ export const Notice = ({ kind = 'note', children }: { kind?: 'note' | 'warning' 
   </div>
 )
 
-export { ErrorSubject, errorText }
+export { ErrorSubject }
 
 interface ErrorProps {
   error: unknown

@@ -11,7 +11,7 @@ import {
 } from '@tanstack/react-query'
 import { useEffect, useMemo } from 'react'
 import type { z } from 'zod'
-import { apiRoot, type Method } from '../../node-core/contract/method.ts'
+import { apiRoot, type Method, type ReadMethod } from '../../node-core/contract/method.ts'
 import type { Shows } from '../../node-core/contract/subjects.ts'
 import type { ItemOf } from '../all-items.ts'
 import { useClient } from '../app/client-context.tsx'
@@ -30,13 +30,13 @@ interface ReadOptions {
 /** The start of the key of every query of `method`: its resource, such as `feed`, and its route. */
 export const keyOf = ({ http }: Method): QueryKey => [http.split(`${apiRoot}/`)[1]?.split('/')[0], http]
 
-export const readOptions = <M extends Method>({ call }: Client, method: M, input: z.input<M['input']>) => ({
+export const readOptions = <M extends ReadMethod>({ call }: Client, method: M, input: z.input<M['input']>) => ({
   queryKey: [...keyOf(method), input],
   meta: { shows: method.shows },
   queryFn: ({ signal }: { signal: AbortSignal }) => call(method, input, signal),
 })
 
-export function useRead<M extends Method>(
+export function useRead<M extends ReadMethod>(
   method: M,
   input: z.input<M['input']>,
   { enabled = true, watch, fresh }: ReadOptions = {},
@@ -60,7 +60,7 @@ export function useRead<M extends Method>(
   }, [watched, live, queries])
   return useQuery({
     ...options,
-    meta: { ...options.meta, isUntracked: Boolean(enabled && (watch || fresh) && method.shows?.length === 0) },
+    meta: { ...options.meta, isUntracked: Boolean(enabled && (watch || fresh) && method.shows.length === 0) },
     enabled,
     refetchOnMount: watch || fresh ? 'always' : true,
   })
@@ -85,8 +85,8 @@ export function useSnapshot<M extends Method>(
 }
 
 /** Like `useRead` without input, for a method that returns `{items}`. */
-export function useItems<M extends Method>(method: M, options?: ReadOptions) {
-  const { data, error, refetch } = useRead<Method>(method, {}, options)
+export function useItems<M extends ReadMethod>(method: M, options?: ReadOptions) {
+  const { data, error, refetch } = useRead<ReadMethod>(method, {}, options)
   return { data: (data as { items: ItemOf<M>[] } | undefined)?.items, error, refetch }
 }
 
@@ -99,7 +99,12 @@ export interface Pages<Item> {
 
 type Page<M extends Method> = { items: ItemOf<M>[]; next: string | null }
 
-export const pagesOptions = <M extends Method>({ call }: Client, method: M, input: z.input<M['input']>, shows = method.shows) =>
+export const pagesOptions = <M extends ReadMethod>(
+  { call }: Client,
+  method: M,
+  input: z.input<M['input']>,
+  shows: Shows = method.shows,
+) =>
   infiniteQueryOptions({
     queryKey: [...keyOf(method), 'pages', input],
     meta: { shows },
@@ -114,7 +119,7 @@ export const pagesOptions = <M extends Method>({ call }: Client, method: M, inpu
   })
 
 /** Reads a `{items, next}` list page by page. `shows` replaces the method's, for an input that shows less. */
-export function usePages<M extends Method>(
+export function usePages<M extends ReadMethod>(
   method: M,
   input: z.input<M['input']>,
   { keepPrevious, shows }: { keepPrevious?: boolean; shows?: Shows } = {},

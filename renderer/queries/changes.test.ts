@@ -7,7 +7,7 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 /** A query on screen whose result names the post `one`. */
-async function shown(shows: Shows | undefined, takesMs = 0) {
+async function shown(shows: Shows, takesMs = 0) {
   const queries = new QueryClient()
   const load = vi.fn(() => new Promise((resolve) => setTimeout(resolve, takesMs, { items: [{ id: 'one' }] })))
   new QueryObserver(queries, { queryKey: ['list'], queryFn: load, meta: { shows } }).subscribe(() => {})
@@ -22,8 +22,8 @@ it.each([
   [['named post'], [{ kind: 'post' }], 1],
   [['named post'], [{ kind: 'chat', id: 'one' }], 0],
   [['post'], [{ kind: 'post', id: 'other' }], 1],
-  [undefined, [{ kind: 'seen' }], 1],
-  [undefined, [], 0],
+  ['everything', [{ kind: 'seen' }], 1],
+  ['everything', [], 0],
   [[], everything, 0],
 ] as const)('a query that shows %j, after a change of %j, is reloaded %i times', async (shows, subjects, times) => {
   const { load, changed } = await shown(shows)

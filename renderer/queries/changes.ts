@@ -1,14 +1,21 @@
-/** Reloads the queries that show what has changed. A query declares that in `meta.shows`, or else every change reloads it. */
-import type { Query, QueryClient } from '@tanstack/react-query'
+/** Reloads the queries that show what has changed. Each query declares that in `meta.shows`. */
+import type { Query, QueryClient, QueryKey, QueryMeta } from '@tanstack/react-query'
 import { isOutdated, joinSubjects, occursIn, type Shows, type Subject } from '../../node-core/contract/subjects.ts'
 
 declare module '@tanstack/react-query' {
   interface Register {
     queryMeta: {
-      shows?: Shows | undefined
+      shows: Shows
       /** No notice says when its state changes, so it is read again after each write. */
       isUntracked?: boolean
     }
+  }
+  // The library makes `meta` optional. With these, a query without it is a type error.
+  interface UseQueryOptions<TQueryFnData, TError, TData, TQueryKey extends QueryKey> {
+    meta: QueryMeta
+  }
+  interface UseInfiniteQueryOptions<TQueryFnData, TError, TData, TQueryKey extends QueryKey, TPageParam> {
+    meta: QueryMeta
   }
 }
 
@@ -22,7 +29,8 @@ const wait = (milliseconds: number): Promise<void> => new Promise((resolve) => s
 function isStale({ meta, queryKey, state }: Query, changed: readonly Subject[]): boolean {
   // A result that is still on its way, or missing, may name any subject.
   const isUnknown = state.fetchStatus !== 'idle' || state.status !== 'success'
-  return isOutdated(meta?.shows, changed, (id) => isUnknown || occursIn([queryKey, state.data], id))
+  // Data that was put into the cache has no `meta` until a component reads it.
+  return isOutdated(meta?.shows ?? 'everything', changed, (id) => isUnknown || occursIn([queryKey, state.data], id))
 }
 
 /** Collects subjects for `delayMs`, and then reloads their queries. */

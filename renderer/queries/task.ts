@@ -18,6 +18,7 @@ export function useTask<Progress extends object, Result extends object>(name: st
   const queryKey = ['task', name]
   const { data: currentState = none } = useQuery<TaskState<Progress, Result>>({
     queryKey,
+    meta: { shows: [] },
     queryFn: () => none,
     enabled: false,
     initialData: none,

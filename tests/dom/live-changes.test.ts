@@ -135,18 +135,6 @@ it('holds what a fresh load returns after each of a series of random changes', {
   }
 })
 
-it('declares the subjects of every active query of the frame, the feed and a chat', async () => {
-  const queries = await openWindow('/feed')
-  const undeclared = async () => {
-    await waitFor(() => expect(queries.getQueryCache().findAll({ queryKey: ['followed-shares'] })).not.toEqual([]))
-    await waitFor(() => expect(queries.isFetching()).toBe(0))
-    return queries.getQueryCache().findAll({ type: 'active', predicate: ({ meta }) => !meta?.shows })
-  }
-  expect((await undeclared()).map(({ queryKey }) => queryKey)).toEqual([])
-  await navigate(`/messages/${chat}`)
-  expect((await undeclared()).map(({ queryKey }) => queryKey)).toEqual([])
-})
-
 it('shows the user’s like from its answer, while no reload is answered', async () => {
   await bo.call('people.unmute', { who: ada.address })
   await post(ada)

@@ -27,6 +27,7 @@ export const damage = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
+    shows: ['account'],
     input: z.strictObject({}),
     output: damageList,
     errors: [],

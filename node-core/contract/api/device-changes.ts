@@ -68,6 +68,7 @@ export const deviceChanges = defineMethods({
     ...administers,
     http: 'GET /api/v1/devices/changes',
     summary: 'Lists the changes of revoked devices that have no effect, and wait to be kept or discarded.',
+    shows: ['account', 'person', 'library'],
     input: z.strictObject({ device: did.optional().describe('Lists this device’s changes, also if they were discarded.') }),
     output: z.object({
       items: z.array(changesOfDevice),

@@ -11,6 +11,7 @@ export const upgradeCopies = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'nothing',
+    shows: ['account'],
     input: z.strictObject({}),
     output: z.object({
       items: z.array(

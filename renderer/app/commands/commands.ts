@@ -90,6 +90,7 @@ export const appCommands: readonly (Command & { readonly id: AppCommandId })[] =
   id,
   name: `commands.app.${id}`,
   group: 'app',
+  // biome-ignore lint/plugin: the shell carries out its own commands, as from its menu.
   act: ({ host }) => void host.call('commands.do', { id }).catch(() => undefined),
 }))
 

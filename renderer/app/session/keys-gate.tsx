@@ -44,6 +44,7 @@ function useKeysState(host: Host): KeysState | undefined {
       reported = true
       setState(event.state)
     })
+    // biome-ignore lint/plugin: a read that the shell's events keep current.
     host.call('keys.state', undefined).then(
       (first) => reported || setState(first),
       // Render anyway: failing requests show their own errors.

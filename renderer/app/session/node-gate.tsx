@@ -28,6 +28,7 @@ function useNodeState(host: Host): NodeProcessState | undefined {
       setCurrentState(event.currentState)
     })
     // Ignore failure: other requests show their own errors.
+    // biome-ignore lint/plugin: a read that the shell's events keep current.
     host.call('node.standing', undefined).then(
       (first) => reported || setCurrentState(first),
       () => undefined,

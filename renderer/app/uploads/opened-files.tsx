@@ -1,5 +1,6 @@
 import { lazy, Suspense, useEffect, useState } from 'react'
-import type { ShellOutput } from '../../../node-core/contract/desktop/shell.ts'
+import type { ShellInput, ShellOutput } from '../../../node-core/contract/desktop/shell.ts'
+import { useWrite } from '../../queries/write.ts'
 import { useHost } from '../host-context.tsx'
 import { usePrivateImports } from './uploads-context.tsx'
 
@@ -10,7 +11,9 @@ export function OpenedFiles() {
   const host = useHost()
   const [isPrivate] = usePrivateImports()
   const [files, setFiles] = useState<ShellOutput<'files.waiting'>>([])
+  const send = useWrite((_, input: ShellInput<'files.answer'>) => host.call('files.answer', input), { reload: false })
   useEffect(() => {
+    // biome-ignore lint/plugin: a read that the shell's event repeats.
     const load = () => void host.call('files.waiting', undefined).then(setFiles, () => {})
     load()
     return host.on(({ type }) => type === 'files-waiting' && load())
@@ -18,7 +21,7 @@ export function OpenedFiles() {
   if (files.length === 0) return null
   function answer(choice: 'import' | 'private' | 'cancel'): void {
     setFiles([])
-    void host.call('files.answer', { ids: files.map(({ id }) => id), choice })
+    void send.run({ ids: files.map(({ id }) => id), choice })
   }
   return (
     <Suspense>

@@ -4,10 +4,9 @@ import { useText } from '../../app/language/language.tsx'
 import { type Picked, pickFiles, pickFolder } from '../../app/uploads/picking.ts'
 import { usePrivateImports, useUploads } from '../../app/uploads/uploads-context.tsx'
 import { useImportsChanged } from '../../queries/library/imports.ts'
+import { useWrite } from '../../queries/write.ts'
 import { Button } from '../button.tsx'
 import { useIsTouch } from '../hooks/use-media.ts'
-import { errorText } from '../notice.tsx'
-import { useToast } from '../overlays/toasts.tsx'
 import css from './drop-area.module.css'
 
 /** Supported by all browsers but missing from React's types. */
@@ -28,20 +27,23 @@ export function DropArea({ restores = false, isSecondary = false, chosen }: Drop
   const files = useRef<HTMLInputElement>(null)
   const folder = useRef<HTMLInputElement>(null)
   const host = useHost()
-  const toast = useToast()
   const isTouch = useIsTouch()
   const changed = useImportsChanged()
   function add(picked: readonly Picked[]): void {
     uploads.add(picked.map((one) => ({ ...one, restores })))
     chosen?.()
   }
+  const pickInShell = useWrite(
+    (_, kind: 'files' | 'folder') => host.call('files.choose', { kind, ...(isPrivate && { private: true }) }),
+    {
+      answered: ({ invite }) => (invite ? uploads.add(pickFiles([new File([invite.html], invite.name)])) : changed()),
+      reload: false,
+    },
+  )
   /** Desktop imports by path through a native dialog. Browsers upload the files. */
   const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
     if (restores || !host.offers('files.choose')) return field?.click()
-    host.call('files.choose', { kind, ...(isPrivate && { private: true }) }).then(
-      ({ invite }) => (invite ? uploads.add(pickFiles([new File([invite.html], invite.name)])) : changed()),
-      (error: unknown) => toast({ words: errorText(error, text) }),
-    )
+    void pickInShell.run(kind)
   }
   return (
     <div className={css.area} data-restores={restores || undefined}>

@@ -40,6 +40,7 @@ export default function Realtime() {
     function beat(): void {
       const kind = desktop ? 'desktop' : matchMedia('(pointer: coarse)').matches ? 'mobile' : 'web'
       // The next heartbeat tries again.
+      // biome-ignore lint/plugin: a heartbeat must not queue behind an earlier one, as a write would.
       if (mayShare) client.call(presence['presence.set'], { device: kind }, signal).catch(() => {})
     }
     function opened(): void {

@@ -10,7 +10,7 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
-import type { Method, Output } from '../../../node-core/contract/method.ts'
+import type { Method, Output, ReadMethod } from '../../../node-core/contract/method.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { textOf } from '../../../node-core/contract/social/post.ts'
 import { everything, isOutdated, occursIn, type Subject } from '../../../node-core/contract/subjects.ts'
@@ -61,7 +61,7 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
     })
 
   /** Returns the copy, and first replaces it if it is missing, of another version, or shows one of `subjects`. */
-  async function keep<M extends Method>(
+  async function keep<M extends ReadMethod>(
     method: M,
     input: z.input<M['input']>,
     facts: Facts,
@@ -77,7 +77,7 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
     if (value !== kept && JSON.stringify(value) !== JSON.stringify(kept)) await copies.put({ ...facts, id }, value)
     return value
   }
-  const list = <M extends Method>(
+  const list = <M extends ReadMethod>(
     method: M,
     input: z.input<M['input']>,
     trim: (answer: Output<M>) => Output<M> = (answer) => answer,

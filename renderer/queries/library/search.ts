@@ -34,7 +34,7 @@ export function useHits(typed: SearchInput, limit: number) {
   const asking = input.q.trim() !== ''
   return useInfiniteQuery({
     queryKey: ['search', 'hits', limit, input],
-    meta: { shows: input.in ? ['library', 'timeline', 'post', 'messages', 'person', 'circle'] : ['library'] },
+    meta: { shows: input.in ? find.shows : ['library'] },
     queryFn: ({ pageParam, signal }) => call(find, { ...input, limit, ...(pageParam && { cursor: pageParam }) }, signal),
     initialPageParam: undefined as Cursor | undefined,
     getNextPageParam: (page) => page.next ?? undefined,

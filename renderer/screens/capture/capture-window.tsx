@@ -1,6 +1,7 @@
 import { useEffect } from 'react'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useWrite } from '../../queries/write.ts'
 import css from './capture.module.css'
 import { SnippetForm } from './snippet-form.tsx'
 
@@ -8,7 +9,8 @@ import { SnippetForm } from './snippet-form.tsx'
 export default function CaptureWindow() {
   const text = useText()
   const host = useHost()
-  const close = () => void host.call('capture.close', undefined).catch(() => undefined)
+  const closing = useWrite(() => host.call('capture.close', undefined), { background: true })
+  const close = () => void closing.run()
   useEffect(() => {
     document.title = text('capture.title')
   }, [text])

@@ -26,17 +26,16 @@ function RecoveryForm({ host, passphrase = false }: { host: Host; passphrase?: b
   const [words, setWords] = useState('')
   const [secret, setSecret] = useState(noSecret)
   const phrase = parseRecoveryPhrase(words) ?? ''
-  function recover(): Promise<unknown> {
-    setWords('')
-    setSecret(noSecret)
-    return host.call('keys.recover', { phrase, ...(passphrase && { passphrase: secret.next }) })
-  }
   return (
     <Form
       kind="plain"
       submit={text('locked.recover.use')}
       disabled={!phrase || (passphrase && !isUsable(secret))}
-      action={recover}
+      action={() => {
+        setWords('')
+        setSecret(noSecret)
+        return host.call('keys.recover', { phrase, ...(passphrase && { passphrase: secret.next }) })
+      }}
     >
       <HelpText>{text('locked.recover.text')}</HelpText>
       <PhraseField value={words} change={setWords} />

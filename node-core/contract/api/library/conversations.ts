@@ -320,6 +320,7 @@ export const conversations = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'library',
+    shows: ['library'],
     input: pathInput.extend({
       start: z.union([unitId, messageId]).optional().describe('The first page begins at this unit or message.'),
       document: z.string().max(2000).optional().describe('Lists only the versions of the artifact with this `name`.'),

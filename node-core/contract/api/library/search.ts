@@ -126,6 +126,7 @@ export const search = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'library',
+    shows: ['library', 'timeline', 'post', 'messages', 'person', 'circle'],
     input: z.strictObject({
       q: z
         .string()

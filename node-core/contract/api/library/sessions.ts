@@ -187,6 +187,7 @@ export const sessions = defineMethods({
     http: 'GET /api/v1/projects/{project}/activity',
     summary: 'Counts a project’s conversations by the week of their last message.',
     reads: 'library',
+    shows: ['library'],
     input: ofProject.extend({ until: time.describe('The end of the last week.') }),
     output: z.object({ weeks: z.array(count).describe('52 weeks, oldest first.') }),
   },

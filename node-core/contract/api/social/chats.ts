@@ -376,6 +376,7 @@ export const chats = defineMethods({
     http: 'GET /api/v1/safety-numbers/{person}',
     summary: 'Returns the number by which you and a person can check each other’s identity.',
     reads: 'nothing',
+    shows: ['named person'],
     input: z.strictObject({ person: did }),
     output: safetyNumber,
     errors: [],

@@ -57,6 +57,7 @@ export const inviteLinks = defineMethods({
     http: 'GET /api/v1/invite',
     summary: 'Invite links by which anyone can find the account. They grant no access.',
     reads: 'nothing',
+    shows: ['account', 'person'],
     input: z.strictObject({}),
     output: z.object({
       link: z.string().describe('Holds the whole contact card. Every version of VIVIM reads it.'),
@@ -129,6 +130,7 @@ export const delivery = defineMethods({
     ...administers,
     http: 'GET /api/v1/domains',
     summary: 'Blocked and allowed domains. Once any domain is allowed, all others are refused.',
+    shows: ['account'],
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(100) }),
     output: pageOf(domainRule).extend({ allowListOnly: z.boolean() }),
     errors: [],

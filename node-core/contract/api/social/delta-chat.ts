@@ -77,6 +77,7 @@ export const deltaChat = defineMethods({
     http: 'GET /api/v1/delta-chat',
     summary: 'Lists your friends and your own phones on Delta Chat, and the mail that was refused.',
     reads: 'nothing',
+    shows: ['account', 'person', 'circle', 'delivery'],
     input: z.strictObject({}),
     output: status,
     errors: [],

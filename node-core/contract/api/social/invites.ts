@@ -66,6 +66,7 @@ export const invites = defineMethods({
     http: 'GET /api/v1/invites',
     summary: 'Lists your one-time invites, newest first. They are forgotten 30 days after they expire.',
     reads: 'library',
+    shows: ['account', 'named person'],
     input: z.strictObject({}),
     output: z.object({ items: z.array(invite), next: z.null() }),
     errors: [],

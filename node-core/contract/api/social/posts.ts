@@ -14,6 +14,7 @@ export const posts = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'library',
+    shows: ['named post'],
     input: z.strictObject({ post: postId, review }),
     output: postContent,
     errors: ['not-found', 'package-invalid'],

@@ -26,6 +26,7 @@ export const push = defineMethods({
     http: 'GET /api/v1/push',
     summary: 'Returns the key to subscribe with, and the calling browser’s subscription.',
     reads: 'nothing',
+    shows: ['account'],
     input: z.strictObject({}),
     output: z.object({
       publicKey: z.string().describe('The VAPID key, in base64url.'),

@@ -13,6 +13,7 @@ export const reconcile = defineMethods({
     http: 'GET /api/v1/reconcile',
     summary: 'The circles and groups that this node does not send to yet, and contacts who sent something invalid.',
     reads: 'nothing',
+    shows: ['account', 'circle', 'chat', 'delivery', 'named person'],
     input: z.strictObject({}),
     output: z.object({
       restored: z

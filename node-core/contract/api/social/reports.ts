@@ -62,6 +62,7 @@ export const reports = defineMethods({
     ...admin,
     http: 'GET /api/v1/reports',
     summary: 'Lists open reports. Only the operator’s account, the first on the node, receives any.',
+    shows: ['requests', 'named post', 'named person'],
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
     output: pageOf(report),
     errors: [],

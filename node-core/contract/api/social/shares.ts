@@ -397,6 +397,7 @@ export const shares = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'library',
+    shows: ['post', 'named circle'],
     input: z.strictObject({ circle: circleId }),
     output: z.object({ count }),
     errors: ['not-found'],

@@ -40,6 +40,7 @@ export function useCopy(conversation: Conversation, path: UnitPath, shown: (one:
     )
 
   async function allBlocks(): Promise<Block[]> {
+    // biome-ignore lint/plugin: reads the messages to copy.
     const said = await readSaid(client.call, path, 0)
     const blocks: Block[] = [heading(1, title)]
     let last: string | undefined

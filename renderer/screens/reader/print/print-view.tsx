@@ -8,6 +8,7 @@ import { errorText } from '../../../components/errors.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import { loadUnits, type Unit, type UnitPath } from '../../../queries/library/units.ts'
+import { useWrite } from '../../../queries/write.ts'
 import { useAnnounce } from '../announce.tsx'
 import type { Annotations } from '../use-annotations.ts'
 import { PrintNotice, useWhenDrawn } from './paper.tsx'
@@ -40,8 +41,10 @@ export function PrintView(props: {
   const [shown, setShown] = useState(0)
   const wanted = Math.min(total, most)
   const failed = (error: unknown) => announce(errorText(error, text))
-  const save = () => host.call('page.pdf', { name: title })
-  const saved = (ended: { saved: boolean }) => ended.saved && announce(text('reader.pdf.saved'))
+  const save = useWrite(() => host.call('page.pdf', { name: title }), {
+    answered: ({ saved }) => saved && announce(text('reader.pdf.saved')),
+    reload: false,
+  })
   const ending = useRef({ done, failed })
   ending.current = { done, failed }
 
@@ -63,7 +66,7 @@ export function PrintView(props: {
     return () => cancelAnimationFrame(frame)
   }, [units, shown])
   useWhenDrawn(ready, () => {
-    if (how === 'pdf') return void save().then(saved, failed).finally(done)
+    if (how === 'pdf') return void save.run().then(done)
     window.addEventListener('afterprint', done, { once: true })
     window.print()
   })

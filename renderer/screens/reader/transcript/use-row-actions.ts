@@ -155,6 +155,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
       else if (editor?.floats && returns) scroller.current?.focus({ preventScroll: true })
     },
     copyMessage: (index) => copying.units(messageAt(index)),
+    // biome-ignore lint/plugin: reads the answer to copy.
     copyAnswer: (index) => copying.units(readAnswer(client.call, path, index)),
     starAnswer: (index) => {
       const unit = units.at(index)

@@ -1,4 +1,3 @@
-import type { ComputerChoices } from '../../../../node-core/contract/desktop/computer.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Choice } from '../../../components/forms/choice.tsx'
@@ -35,9 +34,13 @@ function Choices() {
   const { data: computer, error, refetch } = useHostRead('computer.get')
   if (!computer) return <Pending error={error} />
   const { choices, facts } = computer
-  const change = (next: Partial<ComputerChoices>) => host.call('computer.set', next).finally(refetch)
   const option = (name: 'startAtLogin' | 'stayAwake' | 'trayTitles' | 'anyNetwork' | 'meteredHere', more?: string) => (
-    <Switch label={text(`computer.${name}`)} more={more} checked={choices[name]} save={(_, on) => change({ [name]: on })} />
+    <Switch
+      label={text(`computer.${name}`)}
+      more={more}
+      checked={choices[name]}
+      save={(_, on) => host.call('computer.set', { [name]: on }).finally(refetch)}
+    />
   )
   return (
     <>
@@ -53,7 +56,7 @@ function Choices() {
           <Choice
             label={text('computer.whenClosed')}
             value={choices.whenClosed}
-            save={(_, whenClosed) => change({ whenClosed })}
+            save={(_, whenClosed) => host.call('computer.set', { whenClosed }).finally(refetch)}
             options={(['auto', 'stay', 'quit'] as const).map((value) => ({ value, label: text(`computer.whenClosed.${value}`) }))}
           />
           {!facts.tray && <HelpText>{text('computer.no-tray')}</HelpText>}

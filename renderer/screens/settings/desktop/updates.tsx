@@ -31,6 +31,7 @@ export function UpdatesPart() {
       setState(event.state)
     })
     // An event received in the meantime is newer than this response.
+    // biome-ignore lint/plugin: a read that the shell's events keep current.
     void host.call('updates.state', undefined).then(
       (answer) => reported || setState(answer),
       () => undefined,
@@ -38,8 +39,6 @@ export function UpdatesPart() {
     return end
   }, [host, offered])
   if (!state) return null
-  const choose = (choice: { on?: boolean; channel?: UpdatesState['channel'] }) =>
-    host.call('updates.choose', choice).then(setState)
   return (
     <PageSection title={text('settings.updates')}>
       <HelpText>{text(`settings.updates.by.${state.by}`, { version: state.version })}</HelpText>
@@ -48,7 +47,7 @@ export function UpdatesPart() {
           <Choice
             label={text('settings.updates.choice')}
             value={state.on ? 'on' : 'off'}
-            save={(_, value) => choose({ on: value === 'on' })}
+            save={(_, value) => host.call('updates.choose', { on: value === 'on' }).then(setState)}
             options={[
               {
                 value: 'on',
@@ -62,7 +61,7 @@ export function UpdatesPart() {
             <Choice
               label={text('settings.updates.channel')}
               value={state.channel}
-              save={(_, channel) => choose({ channel })}
+              save={(_, channel) => host.call('updates.choose', { channel }).then(setState)}
               options={updateChannels.map((value) => ({
                 value,
                 label: text(`settings.updates.channel.${value}`),

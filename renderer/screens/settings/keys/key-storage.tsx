@@ -49,18 +49,17 @@ function TaskForm({ task, about, reload, close }: { task: Task; about: KeyStorag
   const asks = task !== 'file' && about.typed
   const makes = task !== 'os'
   const ready = (!asks || current !== '') && (!makes || isUsable(secret))
-  function move(): Promise<unknown> {
-    const [given, { next }] = [asks ? { current } : {}, secret]
-    setCurrent('')
-    setSecret(noSecret)
-    if (task === 'passphrase') return host.call('keys.change-passphrase', { ...given, next })
-    return host.call('keys.move', task === 'os' ? { to: task, ...given } : { to: task, next })
-  }
   return (
     <Form
       submit={text(`settings.keys.place.to.${task}`)}
       disabled={!ready}
-      action={() => move().finally(reload)}
+      action={() => {
+        const [given, { next }] = [asks ? { current } : {}, secret]
+        setCurrent('')
+        setSecret(noSecret)
+        if (task === 'passphrase') return host.call('keys.change-passphrase', { ...given, next }).finally(reload)
+        return host.call('keys.move', task === 'os' ? { to: task, ...given } : { to: task, next }).finally(reload)
+      }}
       done={close}
       buttons={<Button onClick={close}>{text('app.cancel')}</Button>}
     >

@@ -24,6 +24,7 @@ function DesktopPhraseSteps({ kind }: { kind: 'plain' | 'primary' }) {
   const backups = useScheduledBackups().data?.folder
   const show = async (given: { passphrase?: string }) => {
     try {
+      // biome-ignore lint/plugin: both callers are writes of the form kit.
       await host.call('phrase.show', { ...given, ...(backups && { backups }) })
       setAsks(false)
     } catch (error) {
