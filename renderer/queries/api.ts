@@ -86,8 +86,8 @@ export function useSnapshot<M extends Method>(
 
 /** Like `useRead` without input, for a method that returns `{items}`. */
 export function useItems<M extends ReadMethod>(method: M, options?: ReadOptions) {
-  const { data, error, refetch } = useRead<ReadMethod>(method, {}, options)
-  return { data: (data as { items: ItemOf<M>[] } | undefined)?.items, error, refetch }
+  const { data, error, isLoading, refetch } = useRead<ReadMethod>(method, {}, options)
+  return { data: (data as { items: ItemOf<M>[] } | undefined)?.items, error, isLoading, refetch }
 }
 
 export interface Pages<Item> {
