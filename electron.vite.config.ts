@@ -56,7 +56,7 @@ const withoutApiDocs = {
     id.includes('/node-core/contract/')
       ? code
           .replaceAll(/\.describe\(\s*'[^'\\\n]*',?\s*\)|\.meta\(\{ id: '\w+' \}\)/g, '')
-          .replaceAll(/^( {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
+          .replaceAll(/^ {4}summary:\s*'[^'\\\n]*',/gm, '')
       : undefined,
 }
 
