@@ -91,7 +91,7 @@ const chunkGroups = [
   // Modules that both the library and the feed import, so that neither screen waits for the other.
   {
     name: 'common',
-    test: /[\\/](?:strip-markdown\.ts|social[\\/]person\.tsx|overlays[\\/]confirm\.tsx|(?:arrow-left|ellipsis|square)\.mjs)$/,
+    test: /[\\/](?:strip-markdown\.ts|social[\\/]people[\\/]person\.tsx|overlays[\\/]confirm\.tsx|(?:arrow-left|ellipsis|square)\.mjs)$/,
   },
   { name: 'library', test: /[\\/]screens[\\/]library[\\/]library\.tsx$/ },
   // What chooses the feed as the first screen, and what the feed shares with the next group, which it must not wait for.

@@ -27,6 +27,6 @@ jobs:
           sudo env CI=true "PATH=$PATH"
           "DELTA_CHAT_RPC_SERVER=$RUNNER_TEMP/core/deltachat_rpc_server/deltachat-rpc-server"
           unshare -n sh -c 'ip link set lo up && node resources/scripts/run.mjs test
-          tests/network/delta-chat.test.ts tests/network/delta-chat-audience.full.test.ts tests/network/delta-chat-own-phone.full.test.ts
-          tests/network/delta-chat-joining.test.ts tests/network/delta-chat-absence.test.ts tests/network/delta-chat-content.test.ts
+          tests/network/delta-chat/delta-chat.test.ts tests/network/delta-chat/delta-chat-audience.full.test.ts tests/network/delta-chat/delta-chat-own-phone.full.test.ts
+          tests/network/delta-chat/delta-chat-joining.test.ts tests/network/delta-chat/delta-chat-absence.test.ts tests/network/delta-chat/delta-chat-content.test.ts
           tests/compat/delta-chat.test.ts'

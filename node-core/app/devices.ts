@@ -9,8 +9,8 @@ import { type PairingDeps, pairingHandlers } from '../account/devices/pairing-ha
 import { createPairings } from '../account/devices/pairings.ts'
 import { createRefusals } from '../account/devices/refusals.ts'
 import { findAccount, rootKeyOf } from '../account/identity/accounts.ts'
-import { createSessionStore, createSessions, sessionHandlers } from '../account/sessions/index.ts'
-import type { NodeKey } from '../account/sessions/tokens.ts'
+import { createSessionStore, createSignIns, sessionHandlers } from '../account/sign-ins/index.ts'
+import type { NodeKey } from '../account/sign-ins/tokens.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import type { Did } from '../contract/ids.ts'
 import { restoreOf } from '../social/reconcile/tables.ts'
@@ -99,7 +99,7 @@ export async function createDevices(
     names: () => machineNames([config.homeServer ?? [], config.names].flat()),
   })
   closing.push(() => lan.tls()?.close())
-  const sessions = await createSessions({
+  const sessions = await createSignIns({
     clock,
     random,
     nodeKey,

@@ -16,7 +16,6 @@ import { createUploads } from '../library/capture/uploads.ts'
 import { exportHandlers } from '../library/export/export.ts'
 import { newestPosition } from '../log/tail.ts'
 import { createCollector } from '../network/pickup/collector.ts'
-import { createCopies } from '../social/copies/index.ts'
 import { createDeltaChat } from '../social/delta-chat/delta-chat.ts'
 import { createDrafts } from '../social/drafts/drafts.ts'
 import { socialExport } from '../social/export/export.ts'
@@ -26,6 +25,7 @@ import { createLinks } from '../social/links/links.ts'
 import { blocked as blocks } from '../social/people/collections.ts'
 import { createTeam } from '../social/projects/team.ts'
 import { createSources } from '../social/sources/sources.ts'
+import { createStaleStoreRecovery } from '../social/stale-store/index.ts'
 import { deltaChatCalls } from './delta-chat.ts'
 import { createDeviceChanges } from './device-changes/feature.ts'
 import { createManaging } from './home-server/managing.ts'
@@ -259,7 +259,7 @@ export const features = socialFeatures
   })
   .add('copies', {
     create: (context, { delivery, mail, membership, renewal: { replaceKey } }) =>
-      createCopies(context, { delivery, mail: mail.marks, membership, replaceKey }),
+      createStaleStoreRecovery(context, { delivery, mail: mail.marks, membership, replaceKey }),
   })
   .add('newcomers', {
     create: (context, { hosting, dispatch }) =>

@@ -5,7 +5,7 @@
 
 import { formerDevicesMigration } from '../account/identity/former-devices.ts'
 import { removedAccountsMigration } from '../account/identity/tables.ts'
-import { sessionsMigration } from '../account/sessions/store.ts'
+import { sessionsMigration } from '../account/sign-ins/store.ts'
 import { acknowledgedMigration } from '../account/sync/acknowledged.ts'
 import { nodesMigration } from '../account/sync/nodes/known-nodes.ts'
 import { tokensMigration } from '../account/tokens/tables.ts'

@@ -1,7 +1,7 @@
 /** The features of the account's devices and the network, which follow those of the library. `features.ts` has the whole list. */
 
 import { grantKeysOf } from '../account/identity/accounts.ts'
-import type { NodeKey } from '../account/sessions/tokens.ts'
+import type { NodeKey } from '../account/sign-ins/tokens.ts'
 import { isLocalNetworkDenied } from '../adapters/local-network.ts'
 import { stunAnswers } from '../adapters/stun.ts'
 import type { Proxies } from '../adapters/web/proxies.ts'

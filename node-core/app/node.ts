@@ -4,7 +4,7 @@
  */
 
 import type { Server } from 'node:http'
-import { openNodeKey } from '../account/sessions/node-key.ts'
+import { openNodeKey } from '../account/sign-ins/node-key.ts'
 import { createProxies } from '../adapters/web/proxies.ts'
 import { withProtectiveMethods } from '../base/allowance.ts'
 import type { FeatureContext, FeatureHooks, Listeners } from '../base/feature.ts'

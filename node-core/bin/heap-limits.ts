@@ -6,7 +6,7 @@
 import { flushCompileCache } from 'node:module'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
-import { collect } from '../util/collect.ts'
+import { collect } from '../util/collect-garbage.ts'
 import { foreground } from '../util/foreground.ts'
 
 /** The main thread's young generation stops growing once each of its two halves has this size. */

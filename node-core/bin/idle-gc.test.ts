@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { collect } from '../util/collect.ts'
+import { collect } from '../util/collect-garbage.ts'
 import { createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20

@@ -3,7 +3,7 @@
  * window retains an extra 35 MiB until it exits.
  */
 import { getHeapStatistics } from 'node:v8'
-import { collect } from '../util/collect.ts'
+import { collect } from '../util/collect-garbage.ts'
 
 /** Sampling interval in milliseconds. */
 const SAMPLE_INTERVAL_MS = 5000

@@ -3,7 +3,7 @@
  * change meaning.
  */
 import { z } from 'zod'
-import { isTextUpdate } from '../text/update.ts'
+import { isTextUpdate } from '../text/yjs-update.ts'
 import { MAX_TAG_LENGTH, type Source } from './content.ts'
 import { didPattern } from './ids.ts'
 import { MAX_ORIGINAL_LENGTH } from './library/unit-version.ts'
@@ -12,7 +12,7 @@ const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, 'b
 const bytes = (length: number) => anyBytes.refine((b) => b.length === length, `${length} bytes`)
 const entity = bytes(16)
 const millis = z.int().min(0)
-/** A size-limited Yjs text update; see `text/update.ts`. */
+/** A size-limited Yjs text update; see `text/yjs-update.ts`. */
 const textUpdate = anyBytes.refine(isTextUpdate, 'an update of a text')
 /** A CID's 32-byte digest. */
 const digest = bytes(32)

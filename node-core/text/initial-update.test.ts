@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { toBase32 } from '../contract/ids.ts'
 import { firstClient, initialNoteUpdates, initialTextUpdate } from './initial-update.ts'
-import { isTextUpdate, textName } from './update.ts'
+import { isTextUpdate, textName } from './yjs-update.ts'
 
 const client = fc.nat(0xffff_ffff)
 const note = fc.uint8Array({ minLength: 16, maxLength: 16 }).map(toBase32)

@@ -5,7 +5,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { concatByteArrays, encodeVarString, encodeVarUint } from './bytes.ts'
 import { splitTextUpdate } from './split.ts'
-import { textName } from './update.ts'
+import { textName } from './yjs-update.ts'
 
 const portableSha256 = (text: string): Uint8Array => sha256(new TextEncoder().encode(text))
 

@@ -1,6 +1,6 @@
 /** Splits a large Yjs text update into updates that each fit a chunk. */
 import { concatByteArrays, encodeVarString, encodeVarUint } from './bytes.ts'
-import { type CountLimits, isTextUpdate, readUpdate, type TextStruct, updateLimits } from './update.ts'
+import { type CountLimits, isTextUpdate, readUpdate, type TextStruct, updateLimits } from './yjs-update.ts'
 
 /** Maximum UTF-16 units per run. Each takes at most three bytes. */
 const PIECE = 32_000

@@ -3,7 +3,7 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useText } from '../app/language/language.tsx'
 import { useIsAway } from '../app/offline-context.tsx'
 import { Button } from './button.tsx'
-import { ErrorSubject, errorText, explain, useShownError } from './errors.ts'
+import { ErrorSubject, explain, useShownError } from './errors.ts'
 import css from './notice.module.css'
 
 /** An inline note, warning or error. */

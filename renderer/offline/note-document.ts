@@ -1,6 +1,6 @@
 /** Pure helpers for a note's Yjs document, whose text field is `note` (docs/reference/protocol.md, Events). */
 import * as Y from 'yjs'
-import { textName } from '../../node-core/text/update.ts'
+import { textName } from '../../node-core/text/yjs-update.ts'
 
 export const mergeNoteUpdates = (updates: readonly Uint8Array[]): Uint8Array => Y.mergeUpdates([...updates])
 

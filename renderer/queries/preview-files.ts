@@ -4,7 +4,7 @@ import type { ShareSource } from '../../node-core/contract/api/social/shares.ts'
 import { store } from '../../node-core/contract/api/store.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import type { LoadFile } from '../components/social/post-body.tsx'
+import type { LoadFile } from '../components/social/posts/post-body.tsx'
 
 /** Loads a preview's attachments from the library, because no package exists yet. */
 export function usePreviewFiles({ content, files }: SharePreview, pictures: ShareSource['pictures']): LoadFile {

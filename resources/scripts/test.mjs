@@ -11,9 +11,9 @@ import { describeTimes } from './test-times.mjs'
 const retryable = [
   /^tests\/(e2e|desktop|system)\//,
   // Chromium gives up on ICE and QUIC handshakes after a fixed time.
-  /^tests\/network\/(calls|http3|phone-webtransport)\./,
+  /^tests\/network\/\w+\/(calls|http3|phone-webtransport)\./,
   // These journeys drive Chromium through every step, like those in e2e.
-  /^tests\/network\/(home-to-home|invite-browsers|mail-homes|web-address)\./,
+  /^tests\/network\/\w+\/(home-to-home|invite-browsers|mail-homes|web-address)\./,
 ]
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3

@@ -1,4 +1,4 @@
-/** A phone's screens and service worker. `tests/social/phone-library.test.ts` has the rules for offline changes. */
+/** A phone's screens and service worker. `tests/social/devices/phone-library.test.ts` has the rules for offline changes. */
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../kit/browser/chromium.ts'

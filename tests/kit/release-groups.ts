@@ -4,15 +4,15 @@
  */
 export const releaseGroups = {
   'releases': {
-    tests: /^network\/.*released/,
+    tests: /^network\/releases\//,
     sources: /^(package-lock\.json|node-core\/(crypto|log|network|social|account\/sync|base\/(cache|records))\/)/,
   },
   'delta-chat': {
-    tests: /^network\/delta-chat/,
+    tests: /^network\/delta-chat\//,
     sources: /^(node-core\/(social\/delta-chat|(network|adapters)\/mail)|tests\/kit\/mail)\//,
   },
   'mail': {
-    tests: /^network\/(mail|delivery|two-computer|preferred-home|\w+-visits)/,
+    tests: /^network\/(mail|delivery|computers)\//,
     sources: /^(node-core\/(network\/(delivery|mail|computers)|adapters\/mail|social\/(invites|reconcile))|tests\/kit\/mail)\//,
   },
   'network': {

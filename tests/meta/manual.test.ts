@@ -95,6 +95,6 @@ it('uses bold type in the guide only for labels that the app has', () => {
 it('names only folders and tests that exist in the map of the network', () => {
   const parts = [...read('docs/reference/network.md').matchAll(/\(folder `(\S+)`, test `(\S+)`\)/g)]
   const paths = parts.flatMap(([, folder, test]) => [`node-core/${folder}`, `tests/${test}.*test.ts`])
-  expect(paths).toContain('tests/network/relay.*test.ts')
+  expect(paths).toContain('tests/network/peers/relay.*test.ts')
   expect(paths.filter((path) => globSync(path, { cwd: root }).length === 0)).toEqual([])
 })

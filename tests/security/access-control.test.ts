@@ -1,7 +1,7 @@
 /** Calls every method as every kind of caller and compares the result with one table. A new method must be listed here. */
 import { generateKeyPairSync } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { tokenLifetime } from '../../node-core/account/sessions/tokens.ts'
+import { tokenLifetime } from '../../node-core/account/sign-ins/tokens.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import { livePath } from '../../node-core/contract/http/live.ts'
 import { openRoutes } from '../../node-core/contract/http/open-routes.ts'

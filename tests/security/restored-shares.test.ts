@@ -1,4 +1,4 @@
-/** A restored node shows nothing old to anyone new until the user confirms it. `tests/social/closing.test.ts` has the links. */
+/** A restored node shows nothing old to anyone new until the user confirms it. `tests/social/sharing/closing.test.ts` has the links. */
 import { describe, expect, it } from 'vitest'
 import { messagesHeldByRestore } from '../../node-core/network/delivery/index.ts'
 import { restoredLinkStates } from '../../node-core/social/reconcile/index.ts'

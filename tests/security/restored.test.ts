@@ -1,4 +1,4 @@
-/** A backup lacks the restrictions that were made after it. `tests/social/closing.test.ts` has the links. */
+/** A backup lacks the restrictions that were made after it. `tests/social/sharing/closing.test.ts` has the links. */
 
 import { describe, expect, it } from 'vitest'
 import { soon } from '../kit/mail/nodes.ts'

@@ -2,7 +2,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { sessionHandlers } from '../../node-core/account/sessions/index.ts'
+import { sessionHandlers } from '../../node-core/account/sign-ins/index.ts'
 import type { SessionId } from '../../node-core/contract/method.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { type HttpServer, newDid, startHttpServer } from '../kit/nodes/http-server.ts'

@@ -7,7 +7,7 @@ import { auth } from '../../contract/api/auth.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf } from '../../crypto/ed25519.ts'
-import { sessionHandlers } from '../sessions/index.ts'
+import { sessionHandlers } from '../sign-ins/index.ts'
 import { type PeerIdentity, peerTokens } from './peer-session.ts'
 
 const { signal } = new AbortController()

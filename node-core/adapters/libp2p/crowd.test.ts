@@ -1,4 +1,4 @@
-/** How the peer behaves among many others. `tests/network/peer-crowd.test.ts` puts it in a whole network. */
+/** How the peer behaves among many others. `tests/network/peers/peer-crowd.test.ts` puts it in a whole network. */
 import { generateKeyPairSync } from 'node:crypto'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'

@@ -1,8 +1,8 @@
 /** Finds the account that a request addresses, so that it can run where that account is held. Grants nothing. */
 
 import { hash } from 'node:crypto'
-import type { NodeKey } from '../../account/sessions/index.ts'
-import { createTokens } from '../../account/sessions/tokens.ts'
+import type { NodeKey } from '../../account/sign-ins/index.ts'
+import { createTokens } from '../../account/sign-ins/tokens.ts'
 import { TOKEN_PREFIX } from '../../account/tokens/tokens.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { asDid, type Did, fromBase32 } from '../../contract/ids.ts'

@@ -5,7 +5,7 @@ import { writeAndRename } from '../../adapters/durable-file.ts'
 import type { ModelId } from '../../contract/api/models.ts'
 import { folderError, modelFiles, readChecked, sizeOf } from '../../library/models/files.ts'
 import type { ModelJob } from '../../library/models/installation.ts'
-import { collect } from '../../util/collect.ts'
+import { collect } from '../../util/collect-garbage.ts'
 import { answerJobs } from '../../util/job-worker.ts'
 
 /** `from` holds the published files, or is a copy of an installed model. */

@@ -18,7 +18,7 @@ import { postReader } from '../../library/search/posts/tables.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
 import { createSelect } from '../../library/search/select.ts'
 import { storedCredentials } from '../../library/sessions/stored-credentials.ts'
-import { collect } from '../../util/collect.ts'
+import { collect } from '../../util/collect-garbage.ts'
 import { connect, expose } from '../../util/rpc.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
 

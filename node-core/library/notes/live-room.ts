@@ -6,7 +6,7 @@
 import * as Y from 'yjs'
 import { VivimError } from '../../contract/errors.ts'
 import { splitTextUpdate } from '../../text/split.ts'
-import { textName } from '../../text/update.ts'
+import { textName } from '../../text/yjs-update.ts'
 import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
 import { createLock, type Lock } from '../../util/lock.ts'
 import { encodeBase64Url, lengthDelta, type RoomMessage, updateMessages, withDependencies } from './live-updates.ts'

@@ -4,7 +4,7 @@ import type { liveNotes } from '../../contract/api/library/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import { splitTextUpdate } from '../../text/split.ts'
-import { readUpdate, type TextUpdate, updateLimits } from '../../text/update.ts'
+import { readUpdate, type TextUpdate, updateLimits } from '../../text/yjs-update.ts'
 
 export type RoomMessage = Output<(typeof liveNotes)['notes.follow']>
 

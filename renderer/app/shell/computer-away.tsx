@@ -3,7 +3,7 @@ import { lazy, Suspense, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import { Button } from '../../components/button.tsx'
-import { parseShareDraft, type ShareDraft } from '../../components/social/share-draft.ts'
+import { parseShareDraft, type ShareDraft } from '../../components/social/sharing/share-draft.ts'
 import type { CacheStats } from '../../offline/offline.ts'
 import { useHomeServer } from '../../queries/home-server.ts'
 import { useNow } from '../clock.tsx'
@@ -12,7 +12,7 @@ import css from './computer-away.module.css'
 import { OfflineReady } from './offline-ready.tsx'
 import { useIsUpdateOverdue, useLearnAddresses } from './use-addresses.ts'
 
-const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../components/social/sharing/share-dialog.tsx'))
 
 /** One line on a paired device: that it is offline, or what needs the user now that the computer is back. */
 export default function ComputerAway({ figures }: { figures: CacheStats }) {

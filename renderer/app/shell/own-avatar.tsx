@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { Avatar } from '../../components/social/person.tsx'
+import { Avatar } from '../../components/social/people/person.tsx'
 import { useProfile } from '../../queries/social.ts'
 
 export default function OwnAvatar({ blank }: { blank: ReactNode }) {

@@ -10,7 +10,7 @@ import { useSnapshot } from '../../queries/api.ts'
 import { ActionButton } from '../forms/action-button.tsx'
 import { Form } from '../forms/form.tsx'
 import { ErrorNotice, Notice } from '../notice.tsx'
-import { revokeShares, useOpenLinksWarning } from '../social/revoking.ts'
+import { revokeShares, useOpenLinksWarning } from '../social/sharing/revoking.ts'
 import css from '../social/social.module.css'
 
 type ChangeName = `projects.${'update' | 'merge' | 'move' | 'set-private'}`

@@ -12,7 +12,7 @@ import { Button, IconButton } from '../button.tsx'
 import { formatBytes } from '../format/bytes.ts'
 import { ErrorNotice } from '../notice.tsx'
 import { downloadBlob } from '../save-file.ts'
-import { PersonRow } from '../social/person.tsx'
+import { PersonRow } from '../social/people/person.tsx'
 import css from './realtime.module.css'
 
 function statusOf({ kind, phase, outgoing, outcome = 'ended', path, received, error }: CallState, text: Text): string {

@@ -5,8 +5,8 @@ import { typedMention } from '../../../node-core/contract/social/post-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useAccount } from '../../queries/account.ts'
 import menu from '../overlays/menu.module.css'
-import { mentionOf, suggest } from './mention-names.ts'
-import { PersonOption } from './person.tsx'
+import { mentionOf, suggest } from './people/mention-names.ts'
+import { PersonOption } from './people/person.tsx'
 
 interface Props extends Omit<ComponentProps<'textarea'>, 'onChange'> {
   ref: RefObject<HTMLTextAreaElement | null>

@@ -6,7 +6,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
 import back from '../back-link.module.css'
 import { Notice } from '../notice.tsx'
-import { NeedsProfile } from './needs-profile.tsx'
+import { NeedsProfile } from './people/needs-profile.tsx'
 import css from './social.module.css'
 
 interface Props {

@@ -13,7 +13,7 @@ import { LiveProvider } from '../../app/live-context.tsx'
 import english from '../../messages/en/index.ts'
 import { keyOf } from '../../queries/api.ts'
 import { ConnectionProgress } from '../../screens/network/connections.tsx'
-import { ShareState } from './share-state.tsx'
+import { ShareState } from './sharing/share-state.tsx'
 import { WhyWaiting } from './why-waiting.tsx'
 
 const NOW = 1_000_000

@@ -2,7 +2,7 @@ import { type RefObject, useEffect, useImperativeHandle, useRef, useState } from
 import * as Y from 'yjs'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
-import { textName } from '../../../node-core/text/update.ts'
+import { textName } from '../../../node-core/text/yjs-update.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useToast } from '../overlays/toasts.tsx'

@@ -1,6 +1,6 @@
 import { Users } from 'lucide-react'
 import type { Chat } from '../../../node-core/contract/api/social/chats.ts'
-import { Avatar } from '../../components/social/person.tsx'
+import { Avatar } from '../../components/social/people/person.tsx'
 import social from '../../components/social/social.module.css'
 
 /** The other person's avatar, or the icon of a group. */

@@ -4,7 +4,7 @@ import { splitText } from '../../../node-core/contract/social/post-text.ts'
 import { targetOf } from '../../../node-core/text/links.ts'
 import { safeHref } from '../../../node-core/view/markdown/links.ts'
 import { openInvite } from '../../app/open-invite.ts'
-import { Mention } from '../../components/social/mentions.tsx'
+import { Mention } from '../../components/social/people/mentions.tsx'
 import { useProfile } from '../../queries/social.ts'
 
 /** A message's text, with links for web addresses, invites and mentions. */

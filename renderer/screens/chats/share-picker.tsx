@@ -8,10 +8,10 @@ import { outsideAudience } from '../../../node-core/contract/social/saved-copy.t
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { ConversationPicker } from '../../components/social/conversation-picker.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
-import { SavedTexts } from '../../components/social/saved-texts.tsx'
+import { ConversationPicker } from '../../components/social/sharing/conversation-picker.tsx'
+import { SavedTexts } from '../../components/social/sharing/saved-texts.tsx'
 import { usePreview } from '../../queries/share-preview.ts'
 
 interface Props {

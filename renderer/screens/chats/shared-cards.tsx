@@ -7,9 +7,9 @@ import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { cardOf } from '../../../node-core/contract/social/card.ts'
 import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useText } from '../../app/language/language.tsx'
-import { LinkedCard } from '../../components/social/linked-card.tsx'
-import { PostExcerpt } from '../../components/social/post-excerpt.tsx'
-import { SeenMark } from '../../components/social/seen-mark.tsx'
+import { LinkedCard } from '../../components/social/posts/linked-card.tsx'
+import { PostExcerpt } from '../../components/social/posts/post-excerpt.tsx'
+import { SeenMark } from '../../components/social/posts/seen-mark.tsx'
 import css from './bubble.module.css'
 
 /** Following a link puts the card into the chat's address, so that Back returns to it. */

@@ -2,7 +2,7 @@ import type { Chat, ChatMessage } from '../../../node-core/contract/api/social/c
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { LastHeard } from '../../components/social/last-heard.tsx'
+import { LastHeard } from '../../components/social/people/last-heard.tsx'
 import { WhyWaiting } from '../../components/social/why-waiting.tsx'
 import { useAwaitedComputer } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'

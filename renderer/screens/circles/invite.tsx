@@ -4,7 +4,7 @@ import { type CircleDetail, circles } from '../../../node-core/contract/api/soci
 import { useText } from '../../app/language/language.tsx'
 import { Button, type ButtonProps } from '../../components/button.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
-import { PersonPicker } from '../../components/social/person-picker.tsx'
+import { PersonPicker } from '../../components/social/people/person-picker.tsx'
 import css from '../../components/social/social.module.css'
 import { ConnectOverInternet, useNetworkStatus } from '../network/connect.tsx'
 import { SendInvite } from '../network/send-invite.tsx'

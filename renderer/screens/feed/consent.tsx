@@ -3,8 +3,8 @@ import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Disclosure } from '../../components/forms/disclosure.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
-import { ShareCard } from '../../components/social/share-card.tsx'
+import { PersonRow } from '../../components/social/people/person.tsx'
+import { ShareCard } from '../../components/social/sharing/share-card.tsx'
 import css from '../../components/social/social.module.css'
 
 /** Someone's request to share content that concerns the user. */

@@ -4,9 +4,9 @@ import { lazyComponent } from '../../app/lazy-component.tsx'
 import { usePairedDevice } from '../../app/offline-context.tsx'
 import { usePreload } from '../../app/preload.ts'
 import { Loading } from '../../components/loading.tsx'
-import { MessageLink } from '../../components/social/message-link.tsx'
-import { Posts } from '../../components/social/posts.tsx'
-import { ShareButton } from '../../components/social/share-button.tsx'
+import { MessageLink } from '../../components/social/people/message-link.tsx'
+import { Posts } from '../../components/social/posts/posts.tsx'
+import { ShareButton } from '../../components/social/sharing/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { useContactsApply } from '../../queries/applies.ts'
@@ -18,7 +18,7 @@ import { WaitingOffers } from '../projects/waiting-offers.tsx'
 import { lazyThread } from './thread-part.ts'
 import { useNews } from './use-news.ts'
 
-const DeviceDrafts = lazy(() => import('../../components/social/device-drafts.tsx'))
+const DeviceDrafts = lazy(() => import('../../components/social/sharing/device-drafts.tsx'))
 const EmptyFeed = lazyComponent(() => import('./empty-feed.tsx')).Part
 
 function NewsFirst({ empty }: { empty: ReactNode }) {

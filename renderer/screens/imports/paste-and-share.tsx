@@ -1,6 +1,6 @@
 import type { ComponentProps } from 'react'
 import { useText } from '../../app/language/language.tsx'
-import { ShareButton } from '../../components/social/share-button.tsx'
+import { ShareButton } from '../../components/social/sharing/share-button.tsx'
 import { PasteForm } from './paste-form.tsx'
 
 /** The paste form with a Share button for its result. The share dialog uses the plain form. */

@@ -1,7 +1,7 @@
 /** Opens the share preview of a conversation that the extension has just saved. */
 import { Redirect, useLocation } from 'wouter'
 import { type ConversationId, entityPattern } from '../../../node-core/contract/ids.ts'
-import ShareDialog from '../../components/social/share-dialog.tsx'
+import ShareDialog from '../../components/social/sharing/share-dialog.tsx'
 
 export default function ShareCaptured({ id }: { id: string }) {
   const [, navigate] = useLocation()

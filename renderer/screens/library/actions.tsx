@@ -10,7 +10,7 @@ import type { Entry } from './entries.ts'
 
 const menu = lazyComponent(() => import('./row-menu.tsx'))
 const RenameDialog = lazy(() => import('./rename-dialog.tsx'))
-const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../components/social/sharing/share-dialog.tsx'))
 /** Preloads the menu. */
 export const preloadMenu = menu.begin
 

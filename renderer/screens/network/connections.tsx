@@ -6,7 +6,7 @@ import { type FriendConnection, invites } from '../../../node-core/contract/api/
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Notice } from '../../components/notice.tsx'
-import { profilePath } from '../../components/social/person.tsx'
+import { profilePath } from '../../components/social/people/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useJoinedCircles } from '../../queries/circles.ts'

@@ -2,7 +2,7 @@ import { computers } from '../../../node-core/contract/api/computers.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Switch } from '../../components/forms/switch.tsx'
-import { LastHeard } from '../../components/social/last-heard.tsx'
+import { LastHeard } from '../../components/social/people/last-heard.tsx'
 import { useRead } from '../../queries/api.ts'
 import { type OtherComputer, useOtherComputers } from '../../queries/computers.ts'
 

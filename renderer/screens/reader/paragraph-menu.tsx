@@ -11,7 +11,7 @@ import { useToast } from '../../components/overlays/toasts.tsx'
 import type { Unit } from '../../queries/library/units.ts'
 import css from './paragraph-menu.module.css'
 
-const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../components/social/sharing/share-dialog.tsx'))
 
 export interface Paragraph {
   readonly index: number

@@ -5,7 +5,7 @@ import { appCommands, type Command, commands } from '../../app/commands/commands
 import { useHost } from '../../app/host-context.tsx'
 import type { Text } from '../../app/language/language.tsx'
 import { distinctNames } from '../../components/projects/names.ts'
-import { profilePath } from '../../components/social/person.tsx'
+import { profilePath } from '../../components/social/people/person.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useRead } from '../../queries/api.ts'
 import { useJoinedCircles } from '../../queries/circles.ts'

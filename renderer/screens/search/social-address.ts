@@ -1,5 +1,5 @@
 import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
-import { profilePath } from '../../components/social/person.tsx'
+import { profilePath } from '../../components/social/people/person.tsx'
 
 const MAX_WORDS = 20
 const MAX_WORD_LENGTH = 200

@@ -1,7 +1,7 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { Page } from '../../components/parts.tsx'
-import { ModelSettings } from '../../components/social/model-installation.tsx'
+import { ModelSettings } from '../../components/social/sharing/model-installation.tsx'
 import { ModerationSection } from './moderation.tsx'
 import { CallPrivacySection } from './presence.tsx'
 import { RedactedWords } from './redacted-words.tsx'

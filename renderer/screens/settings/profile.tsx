@@ -1,7 +1,7 @@
 import { useText } from '../../app/language/language.tsx'
 import { Page } from '../../components/parts.tsx'
-import { NeedsProfile } from '../../components/social/needs-profile.tsx'
-import { ProfileForm } from '../../components/social/profile-form.tsx'
+import { NeedsProfile } from '../../components/social/people/needs-profile.tsx'
+import { ProfileForm } from '../../components/social/people/profile-form.tsx'
 import { useProfile } from '../../queries/social.ts'
 
 export function ProfileSection() {

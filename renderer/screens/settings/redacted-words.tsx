@@ -3,7 +3,7 @@ import { useText } from '../../app/language/language.tsx'
 import { TextArea } from '../../components/forms/fields.tsx'
 import { Form } from '../../components/forms/form.tsx'
 import { PageSection } from '../../components/parts.tsx'
-import { HideByDefault } from '../../components/social/hide-by-default.tsx'
+import { HideByDefault } from '../../components/social/sharing/hide-by-default.tsx'
 import { useSnapshot } from '../../queries/api.ts'
 
 /** Edits the words that are redacted from every share. A device that may not share does not see it. */

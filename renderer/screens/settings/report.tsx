@@ -7,7 +7,7 @@ import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { ActionButton } from '../../components/forms/action-button.tsx'
 import { Field } from '../../components/forms/fields.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
-import { PersonRow } from '../../components/social/person.tsx'
+import { PersonRow } from '../../components/social/people/person.tsx'
 import css from '../../components/social/social.module.css'
 import own from './report.module.css'
 

@@ -29,7 +29,7 @@ import { ChatsStep } from './chats-step.tsx'
 import { IdentityStep } from './identity-step.tsx'
 import css from './welcome.module.css'
 
-const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../components/social/sharing/share-dialog.tsx'))
 
 const titles = {
   name: 'welcome.identity.title',

@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { request as httpRequest, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { deviceProofBytes } from '../../../node-core/account/sessions/device-proofs.ts'
-import { createSessions, type SessionStore } from '../../../node-core/account/sessions/index.ts'
+import { deviceProofBytes } from '../../../node-core/account/sign-ins/device-proofs.ts'
+import { createSignIns, type SessionStore } from '../../../node-core/account/sign-ins/index.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { type Api, api } from '../../../node-core/contract/api/index.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
@@ -127,7 +127,7 @@ export async function startHttpServer({
     isForked: () => false,
     introduce: async () => {},
   }
-  const sessions = await createSessions({ clock, random: seededRandom(1), nodeKey, store, devices })
+  const sessions = await createSignIns({ clock, random: seededRandom(1), nodeKey, store, devices })
   const logged: { facts: object; message: string }[] = []
   const log = (facts: object, message: string) => void logged.push({ facts, message })
   const state = { ready: true }

@@ -1,5 +1,5 @@
 /**
- * A small imitation of PrivateBin's JSON API and front page, with the faults of a stranger's server. `tests/social/link-format.test.ts`
+ * A small imitation of PrivateBin's JSON API and front page, with the faults of a stranger's server. `tests/social/links/link-format.test.ts`
  * checks it with an independent client.
  */
 import { randomBytes } from 'node:crypto'

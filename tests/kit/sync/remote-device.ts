@@ -1,6 +1,6 @@
 /** A simulated device of a running node's account. It signs its own events and pushes them over HTTP. */
 import type { KeyObject } from 'node:crypto'
-import { deviceProofBytes } from '../../../node-core/account/sessions/device-proofs.ts'
+import { deviceProofBytes } from '../../../node-core/account/sign-ins/device-proofs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import type { Capability, Grant } from '../../../node-core/contract/events.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'

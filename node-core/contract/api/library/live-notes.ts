@@ -1,6 +1,6 @@
 /** Real-time editing of a note across a user's devices. */
 import { z } from 'zod'
-import { updateLimits } from '../../../text/update.ts'
+import { updateLimits } from '../../../text/yjs-update.ts'
 import { defineMethods } from '../../method.ts'
 import { count, noteId, nothing } from '../fields.ts'
 

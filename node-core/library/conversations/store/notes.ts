@@ -10,7 +10,7 @@ import { encodeVarUint } from '../../../text/bytes.ts'
 import { differences } from '../../../text/diff.ts'
 import { initialTextUpdate } from '../../../text/initial-update.ts'
 import { NO_COUNT_LIMITS, splitTextUpdate } from '../../../text/split.ts'
-import { readUpdate, textName } from '../../../text/update.ts'
+import { readUpdate, textName } from '../../../text/yjs-update.ts'
 
 /** Decrypted content of `note.sealed`. */
 export interface NoteState {

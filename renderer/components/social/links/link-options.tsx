@@ -15,7 +15,7 @@ import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
 import { Disclosure } from '../../forms/disclosure.tsx'
 import { Checkbox } from '../../forms/fields.tsx'
 import { Notice } from '../../notice.tsx'
-import { GetAddress, NeedsAddress } from '../share-link.tsx'
+import { GetAddress, NeedsAddress } from '../sharing/share-link.tsx'
 import { ChosenHost, HostChooser, nameOfHost, SuggestedHost, useLinkHost } from './host-choice.tsx'
 import { usePageLanguage } from './page-language.ts'
 

@@ -7,7 +7,7 @@ import { Button } from '../../button.tsx'
 import { ErrorNotice, Notice } from '../../notice.tsx'
 import { type Part, usePartDescriptions } from './parts.ts'
 
-const ShareDialog = lazy(() => import('../share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../sharing/share-dialog.tsx'))
 
 interface Props {
   parts: readonly Part[]

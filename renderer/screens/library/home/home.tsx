@@ -38,8 +38,8 @@ import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
 const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
 const MemoryLink = lazy(() => import('./memory-link.tsx'))
 const FromFriends = lazy(() => import('./from-friends.tsx'))
-const DeviceDrafts = lazy(() => import('../../../components/social/device-drafts.tsx'))
-const WaitingDrafts = lazy(() => import('../../../components/social/waiting-drafts.tsx'))
+const DeviceDrafts = lazy(() => import('../../../components/social/sharing/device-drafts.tsx'))
+const WaitingDrafts = lazy(() => import('../../../components/social/sharing/waiting-drafts.tsx'))
 const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 
 /**

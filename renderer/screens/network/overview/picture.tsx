@@ -6,7 +6,7 @@ import { type Link as Line, type Links, overview } from '../../../../node-core/c
 import type { Text } from '../../../app/language/language.tsx'
 import { usePlaceText } from '../../../app/language/place-text.ts'
 import { Pending } from '../../../components/social/controls.tsx'
-import { Monogram, profilePath } from '../../../components/social/person.tsx'
+import { Monogram, profilePath } from '../../../components/social/people/person.tsx'
 import { useRead } from '../../../queries/api.ts'
 import css from './picture.module.css'
 

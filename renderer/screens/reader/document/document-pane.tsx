@@ -12,7 +12,7 @@ import { ActionMenu } from '../../../components/overlays/action-menu.tsx'
 import type { Unit } from '../../../queries/library/units.ts'
 import css from './document.module.css'
 
-const ShareDialog = lazy(() => import('../../../components/social/share-dialog.tsx'))
+const ShareDialog = lazy(() => import('../../../components/social/sharing/share-dialog.tsx'))
 
 export interface DocumentPaneProps {
   /** The version that is shown. */
