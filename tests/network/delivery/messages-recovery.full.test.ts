@@ -96,7 +96,7 @@ it('after a restore from a backup, which has no chat session keys, rejoins each 
   await cy.sees(shrinking, 'before')
   const [direct = ''] = chats
   const { blob } = await laptop.client().upload('chats.upload', {}, Readable.from([Buffer.from('file content')]))
-  const { id: message } = await laptop.call('chats.send', { chat: direct, text: 'file', files: [{ blob, name: '../../a.txt' }] })
+  const { id: message } = await laptop.call('chats.send', { chat: direct, text: 'file', files: [{ blob, name: '../a.txt' }] })
   await settled(laptop, bo)
   const { phrase } = await laptop.call('account.phrase', {})
   const { path } = await laptop.call('backups.create', { path: folder })

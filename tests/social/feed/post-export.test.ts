@@ -10,7 +10,7 @@ import { opened, textOf } from '../../kit/store/exported.ts'
 
 const [ada, bo] = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' })])
 afterAll(() => Promise.all([ada.close(), bo.close()]))
-const TITLE = '../../Bread: *rye* (#1)?'
+const TITLE = '../Bread: *rye* (#1)?'
 let circle: string
 let bread: string
 let forbidden: string
