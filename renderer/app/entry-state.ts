@@ -9,7 +9,7 @@ import { recentMap } from './recent-map.ts'
 const MAX_STATES = 400
 let statesByEntry = recentMap<unknown>(MAX_STATES)
 
-/** Does what loading the page again does. */
+/** Forgets the state of all history entries, as a reload does. */
 export function forgetEntryStates(): void {
   statesByEntry = recentMap(MAX_STATES)
 }

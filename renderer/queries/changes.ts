@@ -10,7 +10,7 @@ declare module '@tanstack/react-query' {
       isUntracked?: boolean
     }
   }
-  // The library makes `meta` optional. With these, a query without it is a type error.
+  // TanStack Query makes `meta` optional. With these declarations, a query without it is a type error.
   interface UseQueryOptions<TQueryFnData, TError, TData, TQueryKey extends QueryKey> {
     meta: QueryMeta
   }

@@ -33,7 +33,7 @@ export function createWrites(client: Client, queries: QueryClient, live: Live, i
         const isFlushed = !isAway() && (await live.flush())
         // Reading from a node that is off would only replace the screen with errors.
         if (outcome === 'failed' && !isFlushed) return
-        // State that has no subject gets no notice. Its queries show `account`.
+        // The node announces no change of state that has no subject. Its queries show `account`, so every write reloads those.
         const isKnown = outcome === 'failed' || (isFlushed && reloader.notices > before)
         await reloader.reload(isKnown ? [{ kind: 'account' }] : everything)
       }

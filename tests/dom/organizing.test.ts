@@ -68,7 +68,7 @@ it('opens a subject after a reload and a failed read, by an address without its 
   expect(location.search).toBe('')
 })
 
-it('puts no numbers under the ticks of Select all', async () => {
+it('shows no order numbers after Select all', async () => {
   const { node } = await library()
   await openApp(node, '/search')
   await fill(screen.findByRole('searchbox'), 'tenancy')

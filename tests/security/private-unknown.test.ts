@@ -187,7 +187,7 @@ describe('an export in a downloads folder', () => {
     expect([await readable(), await questions()]).toEqual([['earlier', 'later', 'secret'], []])
   })
 
-  it('gets no second question for a copy that brings nothing new', async () => {
+  it('gets no second question about assistants for a copy that brings nothing new', async () => {
     const runs = async () =>
       (await ada.call('imports.list', {})).items.filter(({ download, state }) => download && state === 'done')
     const before = (await runs()).length

@@ -24,7 +24,7 @@ interface FirstRunDeps {
   keychain: Keychain & Partial<Pick<MovableKeychain, 'changePassphrase' | 'checkPassphrase' | 'place'>>
   /** When the session was opened with a link from the owner's own command line. */
   provenAt(session: SessionId): number | undefined
-  /** Restores without checking who asks. */
+  /** Restores a backup. The caller must have checked that the request is the owner's. */
   restore: Handlers<typeof firstRun>['first-run.restore']
   handlers: Handlers<Pick<Api, 'account.phrase' | 'account.confirm-phrase' | 'backups.schedule' | 'backups.set-schedule'>>
 }

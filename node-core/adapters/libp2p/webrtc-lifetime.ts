@@ -11,7 +11,7 @@ import { hasLoopbackUdp } from './webrtc-waits.ts'
 let runningPeers = 0
 
 async function release(peer: string): Promise<void> {
-  // Otherwise the listeners end with the process.
+  // Without UDP on loopback, closing a listener would block, so the listeners end with the process.
   if (await hasLoopbackUdp()) closeListeners(peer)
   // Data channels close in an immediate.
   await setImmediate()

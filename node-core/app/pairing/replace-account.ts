@@ -134,7 +134,7 @@ export function createAccountReplacement(
   ): Promise<void> {
     const check = (): Promise<void> => assertUnused(account, { discardProfile: true, merge })
     await check()
-    // That would replace the library with an empty one.
+    // Recovering the same account without a backup would replace its library with an empty one.
     if (path === undefined && phraseMatchesAccount(parsePhrase(phrase), account)) throw new VivimError('already-there')
     const onProgress = (done: number, total: number): void => tell({ event: 'restoring', data: { done, total } })
     const parts = { dataDirectory: config.dataDirectory, phrase, keychain, clock, random, device, onProgress, signal }

@@ -113,7 +113,7 @@ export const repeatRestrictions = (from: MergeSide, into: MergeSide): Promise<vo
         awaitingFollowUp.push({ collection, key })
       })
     }
-    // The restriction holds without it, so a follow-up that fails must not stop the others.
+    // The restrictions are already stored, so a follow-up that fails must not stop the others.
     for (const followUp of followUps) await followUp(into.call).catch(ignoreErrors())
     await inBatches(into, awaitingFollowUp, (batch, { collection, key }) => batch.delete(collection, key))
     await repeatEvents(from, into)

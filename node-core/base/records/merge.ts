@@ -31,7 +31,7 @@ export const either = <T extends boolean | undefined>(older: T, newer: T): T => 
 /** False wins, and so does no value. */
 export const both = <T extends boolean | undefined>(older: T, newer: T): T => (older ? newer : older)
 
-/** Marked, because a restore derives what it repeats from it. */
+/** A merge function that keeps the highest value. A restore recognizes it, and repeats that collection's changes. */
 export interface Highest<T> {
   (older: T, newer: T): T
   isHighest: true

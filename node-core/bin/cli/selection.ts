@@ -47,7 +47,7 @@ async function confirm(context: Context, { yes }: Selection, verb: string, count
     throw new VivimError('cancelled', 'Nothing was changed.')
 }
 
-/** Checks the arguments at once. The result gives the conversations that `ids` name, or those of the search once the user agrees. */
+/** Validates the arguments, and returns a function. That gives the conversations in `ids`, or the search's once the user agrees. */
 export function chooseConversations(context: Context, values: Selection, ids: readonly string[], verb: string) {
   if (isSelection(values) === ids.length > 0) throw new VivimError('bad-request', 'Give either an ID or --search WORDS.')
   const named = ids.map(parseConversation)

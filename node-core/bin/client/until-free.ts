@@ -8,7 +8,7 @@ const DELAYS = { first: 1000, most: 15_000 } as const
 const UNREACHABLE_RETRIES = 2
 
 export interface Patience {
-  /** The waits together last no longer. */
+  /** The limit for all waits together. */
   milliseconds: number
   wait(milliseconds: number, reason: VivimError): Promise<void>
 }

@@ -9,7 +9,7 @@ export function fileNameOf(id: string, title: string | null, time: number | null
   return `${dateOf(time) ?? 'undated'} ${safeTitle(title ?? '') || 'Untitled'} ${id.slice(0, ID)}`
 }
 
-/** Removes invisible characters those invalid in Windows, macOS or Linux file names, and those that Obsidian cannot link to. */
+/** Removes characters that are invisible, invalid in a file name on Windows, macOS or Linux, or unusable in an Obsidian link. */
 export function safeTitle(title: string): string {
   const clean = title
     .slice(0, 1000)

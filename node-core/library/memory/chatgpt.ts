@@ -6,7 +6,7 @@ import { type AccountRef, type Library, rowsAt, states, type VisibleConversation
 
 /** A chat in a project or with a GPT lacks the instructions, so the newest chat may not have them. */
 const CHATS_SEARCHED = 50
-/** They precede the first prompt. */
+/** The instructions precede the first prompt, so only a chat's first messages are searched. */
 const MESSAGES_SEARCHED = 5
 
 const selectNewest = `SELECT id FROM conversation

@@ -54,7 +54,7 @@ export function editsAmong(notes: readonly Note[]): Edits | undefined {
         })
         const text = texts.join('')
         if (text === part.text) return part
-        // The summary repeats the original.
+        // The reasoning's summary is dropped, because it repeats the text before the edit.
         if (part.type === 'reasoning') return { type: 'reasoning', text, ...(part.author && { author: part.author }) }
         if (part.type !== 'text') return { ...part, text }
         // Citations name places in the original, and can quote it.

@@ -41,7 +41,7 @@ export function createLibraryOverview(
 
   const idsOf = async (sql: string, ...parameters: number[]): Promise<number[]> =>
     (await reader.all<{ id: number }>(sql, parameters)).map(({ id }) => id)
-  /** Naming every state lets the list's index answer. */
+  /** The condition lists every state, so that SQLite can use the list's index. */
   const anyState = `FROM conversation WHERE account = ? AND state IN (${Object.values(states).join()}) AND document = 0`
   const lastChange = async (account: number): Promise<number> =>
     (await reader.get<{ at: number | null }>(`SELECT max(version) AS at ${anyState}`, [account]))?.at ?? 0

@@ -49,7 +49,7 @@ export async function readDownloads(reader: Reader, account: number, names: Read
     ...ids,
     account,
   ])
-  // The download that brought a conversation keeps it closed. An answer about a later copy could not open it.
+  // Only the download that first brought a conversation decides whether assistants may read it, so later copies do not ask.
   const brought = new Set(rows.flatMap(({ conversation, outcome }) => (outcome === outcomes.imported ? conversation : [])))
   const deciding = rows.filter(({ conversation, outcome }) => outcome === outcomes.imported || !brought.has(conversation))
   const items = Map.groupBy(deciding, (row) => toBase32(row.import))

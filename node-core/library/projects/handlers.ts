@@ -257,7 +257,7 @@ export function projectHandlers(
     'projects.set-private': ({ conversations, private: isPrivate, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => {
         const choices = await choose(call, groups, conversations, decided(groups, isPrivate))
-        // A token reaches only what is open. Its “not private” would exempt that from the searches that keep chats private.
+        // A token's “not private” is ignored: its chats are open already, and the record would exempt them from saved searches.
         return { project: undefined, choices: isToken(call) && !isPrivate ? [] : choices }
       }),
     async 'projects.questions'(_, { account }) {

@@ -133,7 +133,7 @@ export async function openSpool(
     })
   async function mailWaiting(batch: Batch, rank: number, signal = tasks.signal): Promise<void> {
     const { mails } = batch
-    // If another mail has taken the entries meanwhile, later ones have their own time.
+    // Another mail may have taken these entries meanwhile. Entries that were added later have their own timer.
     if (batch.entries.length > 0) await turns.take(rank, async () => (batch.mails === mails ? mail(batch, signal) : undefined))
   }
   const forgetQuiet = async (): Promise<void> => {

@@ -34,7 +34,7 @@ it('hands back the uploads that may yield once a withdrawal has left', async () 
   expect(uploaded).toEqual(['revocation', 'large post'])
 })
 
-it('hands back nothing when the withdrawal’s upload fails', async () => {
+it('still uploads a waiting post when a withdrawal’s upload fails', async () => {
   const { turns, release, take } = setUp()
   const post = take('post', RANK.words, true)
   const revocation = turns.take(RANK.withdrawal, () => Promise.reject(new Error('refused')))

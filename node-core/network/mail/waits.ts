@@ -18,7 +18,7 @@ export interface About extends Batching {
 
 export const rankOf = ({ purpose }: About): number => (purpose === 'removal' ? RANK.withdrawal : purpose ? RANK.rest : RANK.words)
 
-/** Whether the item waits only for other mail. That is no work that is due, so a node is idle meanwhile. */
+/** Whether the item waits only for other mail. Such an item is not due, so it does not keep the node from being idle. */
 export const isRiding = ({ purpose, isAway = false }: About): boolean =>
   isAway && purpose !== undefined && purpose !== 'removal' && purpose !== 'addition'
 

@@ -7,7 +7,7 @@ export interface Cell {
 
 /** In characters, of which a phone's line holds about this many. */
 const LINE = 34
-/** Between two columns. */
+/** The space between two columns, in characters. */
 const GAP = 3
 /** A column of sentences is unreadable if it is narrower. */
 const LEAST_WRAPPED = 12

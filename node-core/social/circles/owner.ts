@@ -189,7 +189,7 @@ export function createOwner(
 
   async function sendWhole(batch: RecordBatch, circle: StoredCircle, member: Member): Promise<void> {
     const others = circle.members.filter(({ id, state }) => id !== member.id && state !== 'removed')
-    // The update does not wait, so its mail takes the cards.
+    // The cards are queued first, so that they leave in the mail of the update, which is sent at once.
     await sendCards(batch, circle, others, [member], 'addition')
     const heads = await reconcile.heads(circle.owner, circleScope(circle.id), circle.settings.history ? 0 : member.since)
     const posts = heads.filter(({ removed }) => !removed).length

@@ -76,7 +76,7 @@ export const circles: Collection<StoredCircle> = defineCollection<StoredCircle>(
       const before = restored && findMember(restored, id)
       return state === 'removed' && before && before.state !== 'removed' && before.version < version
     })
-    // The list itself is not copied. Where the account may not remove anyone, the hold brings the removal.
+    // The member list is not copied. If the account may not remove members, it learns of removals while the circle is held.
     return async (call) => {
       for (const { id: who } of removed) await call('circles.remove', { circle, who }).catch(ignoreErrors())
     }

@@ -7,7 +7,7 @@ import type { FeedDeps } from './deps.ts'
 
 const indexes = new WeakMap<Removals, Map<string, Removal[]>>()
 
-/** Those that are waiting or confirmed, in any circle. */
+/** The waiting and confirmed removals of a post or a reply, in any circle. */
 async function removalsOf({ circles }: Pick<FeedDeps, 'circles'>, account: Did, id: string): Promise<Removal[]> {
   const all = await circles.removals(account)
   const index = indexes.getOrInsertComputed(all, () => Map.groupBy(all.values(), (removal) => removal.id))

@@ -69,7 +69,7 @@ export function createHosts({ http, context }: Pick<LinksDeps, 'context' | 'http
   const send = (url: string, request: Parameters<Send>[1], timeout = 5 * MINUTE) =>
     http.request(url, { ...request, timeout, idleTimeout: 20_000, signal }).catch((cause: unknown) => {
       if (!isVivimError(cause, 'peer-unreachable')) throw cause
-      // The error's own title already says that.
+      // The error's title already says that the host is not responding.
       const detail = cause.detail?.replace('The host is not responding.', '').trim()
       throw new VivimError('link-host-unreachable', detail || undefined, { cause })
     })

@@ -62,7 +62,7 @@ export const change = z.discriminatedUnion('kind', [
 ])
 export type Change = z.output<typeof change>
 
-/** Where a message belongs. One that version 0.1.0 stored has none of this, and its `time` is its order. */
+/** A message's position in its chat. A message that version 0.1.0 stored has none, and is ordered by its `time`. */
 const place = z
   .object({
     /** Above the order of everything that the writer had seen, and otherwise the time. Messages are sorted by it. */

@@ -69,7 +69,7 @@ export function createCircleReports({ context, circles, delivery, notifications 
     groups: ({ circle, from }) => [circle, `${circle} ${from}`],
     limits,
   })
-  /** Apart from the reports, because a dismissal can overtake its report. */
+  /** Dismissals are stored separately, because one can arrive before its report. */
   const dismissals = createSharedCache<Pick<StoredReport, 'circle' | 'id' | 'writer'>>(context, {
     name: 'circles.dismissal',
     source: 'none',

@@ -48,7 +48,7 @@ export const markRestoredQueries = (backup: number): Query[] => [
 ]
 /** Run this after `markRestoredQueries`. Needs schema 28 or later. */
 export const closeLinksQuery: Query = { sql: 'UPDATE restored SET links = ?', parameters: [restoredLinkStates.closed] }
-/** The same, for a store that this release opens. */
+/** Like `closeLinksQuery`, but holds all shares. Only releases from 0.11.0 understand that state. */
 export const holdSharesQuery: Query = { ...closeLinksQuery, parameters: [restoredLinkStates.held] }
 
 /** The account's latest restore of a backup, if any. */

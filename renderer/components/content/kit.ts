@@ -32,5 +32,5 @@ export const appKit: Kit = {
   useOpen: useEntryState,
 }
 
-/** Everything is open, and a page is shown as its source. */
+/** The components of a printout: every fold is open, and a web page is shown as its source. */
 export const paperKit: Kit = { ...appKit, Page: undefined, ArtifactTools: undefined, Enlarge: undefined, useOpen: () => [true] }

@@ -77,7 +77,7 @@ function ReportBody({ run }: { run: ImportRun }) {
   const { imported = 0, updated = 0, unchanged = 0, unreadableTotal = 0 } = report?.conversations ?? {}
   const hasChats = state === 'done' && imported + updated + unchanged > 0
   const isLost = unreadableTotal > 0 || Boolean(report?.warnings.some(({ code = '' }) => losses.test(code)))
-  // They wait for the report, which decides where they stand.
+  // The buttons appear only once the report has loaded, because their place depends on it.
   const actions = ended && !choices && (state !== 'done' || report || error) && <ReportActions run={run} report={report} />
   return (
     <>

@@ -12,7 +12,7 @@ const examples = ['words', 'phrase', 'begun', 'without', 'either', 'tag'] as con
 /** Recent searches and syntax help, shown while the query is empty. */
 export function SearchStart({ choose }: { choose: (words: string) => void }) {
   const text = useText()
-  // A wider window has them in its sidebar.
+  // A wider window lists the saved searches in its sidebar.
   const isNarrow = useMedia(narrowWindow)
   const recent = recentSearches()
   return (

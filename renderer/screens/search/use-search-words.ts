@@ -35,7 +35,7 @@ export function useSearchWords() {
     setFilters({ ...searchDefaults, ...saved?.filters } as Filters)
     setNamed(given)
   }, [given, saved, named, setWords, setFilters, setNamed])
-  /** Once it is changed, it is no longer the subject or the saved search. */
+  /** Removes the subject or the saved search from the address, once the user has changed the search. */
   function leave(): void {
     setAddress({}, { replace: true })
     setNamed(undefined)

@@ -47,7 +47,7 @@ it('takes a removed post and a removed reply from a member on the release', asyn
   await soon(() => repliesAt(old, question)).toEqual([])
 })
 
-it('keeps out what a writer on the release goes on editing', async (context) => {
+it('keeps a removed text hidden when its writer on the release edits it', async (context) => {
   await requires(context, 'release')
   await using world = await start('ada')
   const { old, ada, bo, circle, share, remove } = world

@@ -92,7 +92,7 @@ it('counts an export of the whole library as the last read of each conversation 
   expect(await lastRead(open)).toMatchObject({ client: 'Agent' })
 })
 
-it('names a stream as such', async () => {
+it('lists a token’s stream as a stream, not as a read', async () => {
   const { token } = await node.call('tokens.create', { name: 'Listener' })
   const stream = await fetch(`${node.url}${api['notifications.stream'].http.split(' ')[1]}`, {
     headers: { authorization: `Bearer ${token}` },

@@ -24,7 +24,7 @@ async function textsOf(archive: Uint8Array): Promise<string> {
 }
 const post = await answered('Which pier?\n# Not a heading')
 
-it('writes them as plain text into the post’s Markdown file', async () => {
+it('writes guests’ replies as plain text into the post’s Markdown file', async () => {
   const markdown = await text((await ada.client().download('export.post', { post: post.id })).bytes)
   expect(markdown).toMatch(
     /## Replies through the link\s+### Guest “Kim”.*> Which pier\?.*> \\# Not a heading.*could not be read: 1/s,
@@ -37,12 +37,12 @@ it('has them in the export of everything, also for a revoked share, without the 
   expect([all.includes('> Which pier?'), all.includes('Too late'), all.includes(post.secret)]).toEqual([true, true, false])
 })
 
-it('leaves them out of a circle’s export', async () => {
+it('leaves guests’ replies out of a circle’s export', async () => {
   const all = await textsOf(await buffer((await ada.client().download('export.circle', { circle })).bytes))
   expect([all.includes('Take the ferry'), all.includes('Which pier')]).toEqual([true, false])
 })
 
-it('gives them to no token', async () => {
+it('leaves guests’ replies out of a token’s exports', async () => {
   const { token } = await ada.call('tokens.create', { name: 'assistant', scopes: ['read', 'write', 'share'] })
   const read = (path: string) => fetch(`${ada.url}/api/v1/${path}`, { headers: { authorization: `Bearer ${token}` } })
   const markdown = await (await read(`feed/${post.id}/markdown`)).text()

@@ -56,7 +56,7 @@ it.each([
   expect(document.comments).toMatchObject([{ adata: { length: entries } }, { adata: { length: entries } }])
 })
 
-it('adds no ids because of a rate limit', async () => {
+it('does not repeat a comment with ids when a rate limit refused it', async () => {
   const { share } = await hosted()
   host.settings.fault = (operation, response) => operation === 'comment' && refuse(response, 'Please wait 60 seconds.')
   await expect(ada.call('web-links.answer', { share, text: 'Two.' })).rejects.toMatchObject({ code: 'link-host-refused' })

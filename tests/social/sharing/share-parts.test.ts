@@ -99,7 +99,7 @@ describe('headings', () => {
 })
 
 it('keeps a post’s title as text in a file and in its name', async () => {
-  const { name, html } = await ada.call('shares.file', { items: [plums.id], title: '../../<b>Plums</b>: *a*' })
+  const { name, html } = await ada.call('shares.file', { items: [plums.id], title: '../<b>Plums</b>: *a*' })
   expect(name).toBe('b-Plums-b-a.html')
   expect(html).not.toContain('<b>Plums')
 })

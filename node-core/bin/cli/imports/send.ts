@@ -36,7 +36,7 @@ interface Sending {
 }
 type Packed = InputOf<'uploads.send'> & { body: Uint8Array }
 
-/** The guide gives a hook 60 seconds. */
+/** How long to wait for a busy node. A hook that is set up as the guide says is stopped after 60 seconds. */
 const PATIENCE_MS = { usual: 5 * MINUTE, hook: 45_000 } as const
 
 const readWhole = (source: AsyncIterable<Uint8Array>): Promise<Buffer> =>

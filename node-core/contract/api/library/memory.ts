@@ -7,7 +7,7 @@ import { projectId } from './projects.ts'
 /** For “About me”, and for each project's note. Both and the rest of the brief must fit Codex's 2,500 tokens in any script. */
 export const MAX_NOTE_CHARACTERS = 1200
 
-/** Widest first. */
+/** Who may read “About me”, from the widest choice to the narrowest. */
 export const aboutReaders = ['every', 'web-chats', 'none'] as const
 export type AboutReaders = (typeof aboutReaders)[number]
 const readers = z

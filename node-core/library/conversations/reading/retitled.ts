@@ -18,7 +18,7 @@ interface Known {
 
 const MAX_ACCOUNTS = 20
 const ROWS_PER_STEP = 100
-/** Naming every state lets the list's index answer. */
+/** The condition lists every state, so that SQLite can use the list's index. */
 const selectChanged = `SELECT id, version FROM conversation
   WHERE account = ? AND state IN (${Object.values(states).join()}) AND document = 0 AND version > ?`
 

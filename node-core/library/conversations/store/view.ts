@@ -25,7 +25,7 @@ export interface View {
   hidden: number
   /** The prompts and answers on the active path. */
   length: number
-  /** The prompts among them. */
+  /** How many of the counted messages are prompts. */
   questions: number
 }
 

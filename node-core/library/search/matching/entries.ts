@@ -93,6 +93,6 @@ export async function entriesOf(ranking: Ranking, clauses: number, options: Entr
   return { entries, places, complete: complete.length, listed: complete.length + partial }
 }
 
-/** The conversations that have all the words. A note that stands on its own is none. */
+/** The conversations that have all the words. Notes that belong to no conversation are left out. */
 export const completeIn = ({ rows, ids, clauses }: Ranking, count: number): number[] =>
   rows.flatMap((row) => (clauses[row]! >>> 0 === 2 ** count - 1 && ids[row]! > 0 ? ids[row]! : []))

@@ -16,22 +16,22 @@ export interface Cluster {
   names: string[]
   /** The positions of its samples. */
   members: Set<number>
-  /** Higher for a larger cluster, and the more of its conversations are alike and have its name in their title. */
+  /** The rank. It grows with the cluster's size, its members' similarity, and the number of titles that have its name. */
   clarity: number
 }
 
-/** A text dwells on a word if it has the word this often. */
+/** A text that has a word this often counts as being about that word. */
 const DWELLING = 4
 const MIN_DWELLING = 0.6
-/** How much the texts under a title word must dwell on it, times its rarity. “Guide” and “ideas” stay below. */
+/** The minimum of a title word's rarity times how much its texts are about it. “Guide” and “ideas” stay below. */
 const MIN_TELLING = 1.15
 /** Many similar conversations may share a name that their texts seldom say, such as that of a project. */
 const SERIES = { titles: 10, cohesion: 0.04, partOfUses: 0.4 }
-/** How similar the conversations that start a cluster must be. The fewer they are, the more. */
+/** How similar the conversations that start a cluster must be. A small group must be more similar than a large one. */
 const MIN_COHESION = { each: 0.03, together: 0.15 }
 /** The least mean cosine with a cluster that a further word's conversations need. One conversation may fit by chance. */
 const MIN_FIT = { several: 0.16, one: 0.2 }
-/** See `distanceOf`. The seed's is a mean. Unrelated conversations that share “step” or “daily” are farther apart. */
+/** Limits of `distanceOf`: for the mean of a seed's conversations, and for each added one. “Step” and “daily” exceed them. */
 const MAX_DISTANCE = { seed: 0.25, added: 0.05 }
 /** A seed must be among this many of its cluster's heaviest stems, unless it names a series. Otherwise the name would mislead. */
 const NAMING_STEMS = 40
@@ -44,7 +44,7 @@ export const MIN_MEMBERS = 4
 /** A name that fewer titles have says little about the other members. */
 const MIN_NAMED = 3
 const MAX_STEMS = 16
-/** A second word of this part of the titles is part of the name. */
+/** A second word joins the name if this share of the seed's titles has it. */
 const PART_NAMED = 0.7
 
 interface TitleWord {

@@ -12,7 +12,7 @@ import { listOf } from './lists.ts'
 import { type RemovalRequest, removalRequest, removalsStatement, signedList } from './messages.ts'
 import { digestOf, rankOf, removalLists, removalsOf, requestFor } from './store.ts'
 
-/** Of one sender in one circle. */
+/** The most unconfirmed removals that one member supplies for one circle. */
 export const MAX_WAITING = 200
 
 interface Takers {

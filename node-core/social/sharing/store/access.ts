@@ -33,7 +33,7 @@ export interface Access {
   withheld?: WaitReason | undefined
   /** Its circles get nothing until the node has read its mail. */
   awaitsMembers?: boolean
-  /** It gets no new reader. See `restore-hold.ts`. */
+  /** A share from a backup gets no new reader until the user confirms it. See `restore-hold.ts`. */
   isOnRestoreHold?: boolean
   /** In the order of `share.stakeholders`. */
   answers: (ConsentAnswer | null)[]
@@ -82,7 +82,7 @@ export function requireApplied({ unapplied }: StoredShare): void {
   if (unapplied) throw new VivimError('unavailable', 'The share is being changed. Try again later.')
 }
 
-/** Whether a restore's hold keeps the share from `who` (undefined: anonymous), because it had not reached them before the backup. */
+/** Whether a restored share is withheld from `who` (undefined: anonymous), because it had not reached them before the backup. */
 export async function isHeldFrom(
   { context }: Pick<StoreServices, 'context'>,
   access: Access,

@@ -11,7 +11,7 @@ import { firstStars, latestChats, latestSessions } from './lists.ts'
 
 /** Asks for the list and the home before their first render, so that the node answers meanwhile. */
 export function prefetchHome(queries: QueryClient, client: Client): void {
-  // biome-ignore lint/plugin: for a query.
+  // biome-ignore lint/plugin: the call only prefetches a query.
   void queries.prefetchQuery(listOptions(client.call, queries, { archived: false }, 'updated', () => 0))
   void queries.prefetchInfiniteQuery(pagesOptions(client, conversations['conversations.list'], latestSessions))
   void queries.prefetchQuery(readOptions(client, conversations['conversations.list'], latestChats))

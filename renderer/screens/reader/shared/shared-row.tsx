@@ -51,7 +51,7 @@ export function SharedRow({ isHighlight, isPrinting, isStep, file, aside, reply,
             ) : isPartHeading(unit) ? (
               <PartHeading unit={unit} />
             ) : (
-              // The kits have different hooks.
+              // The key remounts the content, because the screen's components and the printout's call different hooks.
               <OnPaper key={String(isPrinting)} value={isPrinting}>
                 <Content unit={unit} around={around} under={under} result={result} />
               </OnPaper>

@@ -28,7 +28,7 @@ export function CopyState({ device: { did, lastSynced }, server }: Props) {
     const id = server ? 'server.copying' : asOf === undefined ? 'devices.copy.left' : 'devices.copy.apart'
     return <EntryFact>{text(id, { count: missing })}</EntryFact>
   }
-  // A server's entry gives its own times.
+  // A home server's row already shows when it synced.
   const time = server ? undefined : (lastSynced ?? asOf)
   return (
     <EntryFact>

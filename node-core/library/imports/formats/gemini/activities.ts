@@ -65,7 +65,7 @@ export async function* activitiesOf(file: ExportFile, signal: AbortSignal): Asyn
   }
 }
 
-/** Where a record has words that are not read. Every product's records have a header. */
+/** Names the field of a record whose text is not imported. A record without a header belongs to no known product. */
 function unknownPlaceIn(record: JsonObject, isRead: boolean): string | undefined {
   if (!isRead) return !record['header'] && !record['products'] && holdsText(record) ? 'header' : undefined
   return objects(record['safeHtmlItem']).some((item) => !item['html'] && !item['htmlValue'] && holdsText(item))
