@@ -161,7 +161,7 @@ export default {
       from: {
         path: `^node-core/${anyFeatureLayer}/`,
         pathNot: [
-          '^node-core/social/(membership|circles|copies|reconcile)/',
+          '^node-core/social/(membership|circles|stale-store|reconcile)/',
           '^node-core/social/messages/(deps|restored)\\.ts$',
           test,
         ],

@@ -1,7 +1,7 @@
 /** The result of looking for credentials in texts. It can be stored, and applied without loading the rules. */
 
 /** A hash of the rules' source, which a test checks. A result of other rules is not used. */
-export const CREDENTIAL_RULES = '73f8dda0cafe'
+export const CREDENTIAL_RULES = '085c304db708'
 
 /** A range of the text with the index `at`, and the `text` that replaces it. */
 export interface Position {
