@@ -177,7 +177,7 @@ it('puts a post with a new reply above the posts that the user wrote before that
 })
 
 it('says that the user joined a circle once its invitation is accepted', async () => {
-  await circleOf(ada, 'Pantry', [bo])
+  await circleOf(ada, 'Orchard shed', [bo])
   await openApp(bo, '/notifications')
   await shows('You joined ada’s circle')
 })
