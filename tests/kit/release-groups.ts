@@ -4,8 +4,9 @@
  */
 export const releaseGroups = {
   'releases': {
-    tests: /^network\/releases\//,
-    sources: /^(package-lock\.json|node-core\/(crypto|log|network|social|account\/sync|base\/(cache|records))\/)/,
+    tests: /^(network\/releases\/|compat\/(computers|delta-chat|mail|projects|recall)\.)/,
+    sources:
+      /^(package-lock\.json|node-core\/(crypto|log|network|social|account\/sync|base\/(cache|records))\/|.*\/(tables|migrations)\.ts$)/,
   },
   'delta-chat': {
     tests: /^network\/delta-chat\//,
@@ -37,6 +38,10 @@ export const releaseGroups = {
   'desktop': {
     tests: /^(desktop|electron)\//,
     sources: /^(main|preload|resources\/(package|scripts)|node-core\/\w+\/desktop|tests\/(electron|kit\/desktop))\//,
+  },
+  'screens': {
+    tests: /^dom\//,
+    sources: /^(renderer|node-core\/(view|contract\/api)|tests\/kit\/dom)\//,
   },
   'browser': {
     tests: /^e2e\//,

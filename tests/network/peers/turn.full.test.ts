@@ -1,4 +1,4 @@
-/** Where a node gets its TURN credentials. tests/network/peers/calls.full.test.ts uses such credentials with coturn. */
+/** Where a node gets its TURN credentials. tests/network/peers/calls.test.ts uses such credentials with coturn. */
 import { createHmac } from 'node:crypto'
 import { expect, it } from 'vitest'
 import type { IceServer } from '../../../node-core/contract/api/social/calls.ts'

@@ -1,4 +1,4 @@
-/** Search by meaning, with a stand-in for the model. `tests/e2e/search-model.full.test.ts` runs the real one. */
+/** Search by meaning, with a stand-in for the model. `tests/e2e/search-model.test.ts` runs the real one. */
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { expect, it } from 'vitest'
