@@ -146,7 +146,7 @@ export function* clustersOf(samples: readonly Sample[]): Generator<Cluster> {
     if (named.size < MIN_NAMED) continue
     for (const at of members) taken.add(at)
     const compared = measured([...members])
-    // A word of many titles is a subject by itself, even if its conversations share little else.
+    // Only rare title words are ignored here. A word in many titles counts as a subject, however varied its conversations are.
     const rare = cluster.stems.filter((stem) => titled.get(stem)!.length < SERIES.titles)
     const unity = 1 - meanOf(compared, (at) => spreadOf(at, compared, members, rare)) / RANDOM_SPREAD
     const strength = Math.sqrt(named.size * members.size * cohesionOf([...members]) * seed.confidence)
