@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
-        group: [releases, delta-chat, mail, network, cluster, agents, system, desktop, browser]
+        group: [releases, delta-chat, mail, network, cluster, agents, system, desktop, screens, browser]
     steps:
       - uses: actions/checkout@v5
         with:
