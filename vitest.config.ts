@@ -22,7 +22,9 @@ export default defineConfig({
     maxWorkers: Math.min(6, availableParallelism() + 1),
     // Node checks each cached entry against its source.
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/vivim/compiled') },
-    // While several projects fill this cache at once, a worker can load a module twice. In CI the cache always starts empty.
+    // A shared server tells every project which modules `dom` leaves to Node. Another project then loads those modules twice.
+    sharedViteServer: false,
+    // In CI this cache always starts empty, so it would only cost time.
     fsModuleCache: !process.env['CI'],
     fsModuleCachePath: join(import.meta.dirname, 'node_modules/.cache/vivim/transformed'),
     // Timeouts detect hangs, not slow machines. In a soak run, a test may do a hundred times the work.
