@@ -109,6 +109,7 @@ export function createSync(
       for (const listener of forkListeners) listener(account, by)
     },
     authorizationOf,
+    onSynced: acknowledged.note,
     onError: store.failed('replicating'),
   })
   const scopes = createScopes({ reader, keysOf })

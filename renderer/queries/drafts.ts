@@ -14,6 +14,9 @@ import type { Client } from '../client.ts'
 const SAVE_DELAY_MS = 300
 const RETRY_DELAY_MS = 2000
 
+/** The place of a copy of the newest draft with several parts. A reload loses the selection that leads to the draft itself. */
+export const NEWEST_COLLECTION = 'newest collection'
+
 /** The new text, or a function of the current text. */
 export type DraftChange = string | ((current: string) => string)
 
@@ -28,14 +31,25 @@ const draftQuery = (call: Client['call'], place: string) =>
 /** The text is undefined while it loads. */
 export function useSavedDraft(place: string): readonly [string | undefined, (change: DraftChange) => void] {
   const { call } = useClient()
-  const queries = useQueryClient()
   const unsavedDrafts = useDrafts()
   const [unsaved] = useDraft(place)
   const { data, isError } = useQuery(draftQuery(call, place))
+  const write = useDraftWriter(place)
+  useEffect(() => {
+    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
+  }, [place, unsavedDrafts, write])
+  return [unsaved || (data ?? (isError ? '' : undefined)), write]
+}
+
+/** Changes a draft without loading it. */
+export function useDraftWriter(place: string): (change: DraftChange) => void {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const unsavedDrafts = useDrafts()
   // A query tells its components of a change only later, and a field must show each change at once.
   const [, render] = useReducer((count: number) => count + 1, 0)
 
-  const write = useCallback(
+  return useCallback(
     (change: DraftChange): void => {
       const { queryKey } = draftQuery(call, place)
       const { timers, saves } = unsavedDrafts
@@ -71,10 +85,6 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
     },
     [call, place, queries, unsavedDrafts],
   )
-  useEffect(() => {
-    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
-  }, [place, unsavedDrafts, write])
-  return [unsaved || (data ?? (isError ? '' : undefined)), write]
 }
 
 /** Removes a text that was just saved or sent from its draft, and keeps what was typed since. */

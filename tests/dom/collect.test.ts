@@ -3,7 +3,7 @@
 import { afterAll, expect, it } from 'vitest'
 import { isPartHeading } from '../../node-core/contract/social/parts.ts'
 import { fileFolder } from '../kit/cleanup.ts'
-import { fill, loaded, navigate, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
+import { fill, hides, loaded, navigate, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { importTurns } from '../kit/social/turns.ts'
@@ -77,6 +77,19 @@ it('brings a removed part back with Undo, and keeps what was typed meanwhile', a
   await press('Undo')
   await listsParts(questionOn('apples'), 'Wine')
   expect((await send()).headings).toEqual([`## 1. ${questionOn('apples')}`, '## 2. Wine'])
+})
+
+it('leads back to an arranged post after a reload, until it is sent', async () => {
+  await shareStarred('cherries', 'figs')
+  await press('Move part 1 down')
+  await fill(screen.getByRole('textbox', { name: 'Title' }), 'Late summer')
+  await waitFor(async () => expect((await ada.call('drafts.get', { place: 'newest collection' })).text).toContain('Late summer'))
+  await openApp(ada, '/')
+  await press(/Late summer/, await screen.findByRole('region', { name: 'Unfinished post' }))
+  await listsParts(questionOn('figs'), questionOn('cherries'))
+  expect((await send()).content.title).toBe('Late summer')
+  await hides('Unfinished post')
+  await waitFor(async () => expect(await ada.call('drafts.get', { place: 'newest collection' })).toEqual({ text: '' }))
 })
 
 it('drops a suggested heading when the turn that it came from is left out', async () => {

@@ -99,6 +99,16 @@ it('says when a stopped computer last synced, instead of “Synced”', async ()
   expect(document.body.textContent).not.toContain('both computers have everything')
 })
 
+it('still says when it last synced with a stopped computer after its own restart', async () => {
+  const { laptop, other } = await pair('Desktop')
+  await openApp(other, '/settings/devices')
+  await showsSynced(other)
+  await laptop.stop()
+  await other.stop().then(other.start)
+  await openApp(other, '/settings/devices')
+  await shows('Last synced', await entryOf('Laptop'))
+})
+
 it('counts what a home server lacks, until it says that it has everything', async () => {
   const { laptop, resume } = await serverPair()
   await postPicture(laptop, 20)

@@ -1,6 +1,6 @@
 /**
- * Tracks when each device last reported being fully synced. Kept in memory and saved periodically, so a value may be too old
- * but never too new.
+ * Tracks when each device was last fully synced, whichever node dialed. Kept in memory and saved periodically, so a value may be
+ * too old but never too new.
  */
 
 import type { Did } from '../../contract/ids.ts'

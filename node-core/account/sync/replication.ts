@@ -55,6 +55,8 @@ export interface ReplicationDeps {
   /** Other features' channels on the replication connections. */
   channels: readonly ReplicationChannel[]
   workPolicy: WorkPolicy
+  /** Called when this node and the peer's device both hold everything. */
+  onSynced?(account: number, device: Did): Promise<void>
   /** Called when a peer rejects this device because its chain has forked. */
   onForked(account: number, by: Did): void
   /** Called for unexpected local errors. */
@@ -176,7 +178,9 @@ export function createReplication(parts: ReplicationDeps) {
       async onReport(report: SyncReport) {
         const lacksHere = await backfiller.count(account.id)
         if (report.lacks + lacksHere === 0) foundNothing = false
-        recordSyncReport(one, report, lacksHere, clock.now())
+        const now = clock.now()
+        recordSyncReport(one, report, lacksHere, now)
+        if (one.host && one.lastSynced === now) await parts.onSynced?.(account.id, one.host)
         notifyWaiters(one)
       },
       onFilled({ pulled, pushed, lacking }: FillReport) {

@@ -178,7 +178,7 @@ export function createManaging(
       async 'servers.list'(_, { account: asked, capabilities }) {
         const items = (await serversOf(asked)).map(async (server) => {
           const { device, address, version, lastBackup, needsAuthorization } = server
-          const inbound = (await call('devices.list', {})).items.find((one) => one.did === device.did)?.lastSynced
+          const synced = (await call('devices.list', {})).items.find((one) => one.did === device.did)?.lastSynced
           const node = await nodeOf(server)
           return {
             id: device.did,
@@ -187,7 +187,7 @@ export function createManaging(
             address,
             here: isHere(server),
             version,
-            lastSynced: Math.max(inbound ?? 0, node?.lastSynced ?? 0) || null,
+            lastSynced: synced ?? null,
             lastBackup,
             missing: node && !node.trouble ? missingOn(node) : null,
             authority: node?.authority ?? null,

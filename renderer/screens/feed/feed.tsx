@@ -18,7 +18,7 @@ import { WaitingOffers } from '../projects/waiting-offers.tsx'
 import { lazyThread } from './thread-part.ts'
 import { useNews } from './use-news.ts'
 
-const DeviceDrafts = lazy(() => import('../../components/social/sharing/device-drafts.tsx'))
+const DeviceDrafts = lazy(() => import('../../components/social/sharing/unsent-drafts.tsx'))
 const EmptyFeed = lazyComponent(() => import('./empty-feed.tsx')).Part
 
 function NewsFirst({ empty }: { empty: ReactNode }) {

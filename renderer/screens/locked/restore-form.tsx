@@ -1,9 +1,10 @@
 import { useState } from 'react'
 import type { ShellInput } from '../../../node-core/contract/desktop/shell.ts'
-import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
+import { InputError } from '../../components/errors.ts'
 import { Choice } from '../../components/forms/choice.tsx'
 import { PlainForm } from '../../components/forms/form.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
@@ -16,8 +17,13 @@ type From = ShellInput<'restore.begin'>['from']
 
 /** Starts a restore with the recovery phrase. The progress screen then replaces this form. */
 export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
+  const text = useText()
+  function refused(error: unknown): void {
+    if (isVivimError(error, 'cancelled')) return
+    throw isVivimError(error, 'conflict') ? new InputError(text('restore.busy')) : error
+  }
   const { run, isPending, error } = useWrite(
-    (_, input: ShellInput<'restore.begin'>) => host.call('restore.begin', input).catch(ignoreErrors('cancelled')),
+    (_, input: ShellInput<'restore.begin'>) => host.call('restore.begin', input).catch(refused),
     { reload: false },
   )
   return <RestoreFields lead={lead} isPending={isPending} error={error} start={(phrase, from) => void run({ phrase, from })} />

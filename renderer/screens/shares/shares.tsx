@@ -24,7 +24,6 @@ import { GuestReplies } from '../../components/social/links/guest-replies.tsx'
 import { ShareLimits } from '../../components/social/links/share-limits.tsx'
 import { PersonRow } from '../../components/social/people/person.tsx'
 import { PersonPicker } from '../../components/social/people/person-picker.tsx'
-import DeviceDrafts from '../../components/social/sharing/device-drafts.tsx'
 import { ConfirmRevoking } from '../../components/social/sharing/other-posts.tsx'
 import { RestoredLinks } from '../../components/social/sharing/restored-links.tsx'
 import { revokeShares, useOpenLinksWarning } from '../../components/social/sharing/revoking.ts'
@@ -32,6 +31,7 @@ import { ShareButton } from '../../components/social/sharing/share-button.tsx'
 import { ShareCard } from '../../components/social/sharing/share-card.tsx'
 import { LostLink, ShareLink } from '../../components/social/sharing/share-link.tsx'
 import { NotTold, Recipients, ShareState } from '../../components/social/sharing/share-state.tsx'
+import DeviceDrafts, { UnfinishedCollection } from '../../components/social/sharing/unsent-drafts.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { KeepUp } from '../../components/social/updates/share-progress.tsx'
@@ -56,6 +56,7 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
           <WaitingChanges />
           <RestoredLinks />
           <DeviceDrafts />
+          <UnfinishedCollection />
           <ShareList />
         </SocialPage>
       )}

@@ -7,7 +7,7 @@ import { useWrite } from '../../../queries/write.ts'
 import { ErrorSubject } from '../../errors.ts'
 import { useReturnFocus } from '../../hooks/use-return-focus.ts'
 import { OtherPosts, useOtherPosts } from './other-posts.tsx'
-import { type Opening, placeOf, useShareDraft } from './share-draft.ts'
+import { type Opening, useShareDraft } from './share-draft.ts'
 import { type DialogProps, Editor } from './share-editor.tsx'
 import { type Saved, Sent, useHandOut } from './share-result.tsx'
 
@@ -64,8 +64,7 @@ export default function ShareDialog(props: DialogProps) {
 }
 
 function Post({ hidden, ...props }: DialogProps & Step & { changed(source: ShareSource): void; shareAgain(share: Share): void }) {
-  const [place] = useState(() => placeOf(props))
-  const { draft, ...drafting } = useShareDraft(place, { source: props.initial, circle: props.circle })
+  const { draft, ...drafting } = useShareDraft(props)
   const { sent, handOut } = useHandOut(props.share?.link)
   const [changes, setChanges] = useState<ShareSource>()
   function showLink(saved: Saved, hiding: ShareSource | undefined): void {

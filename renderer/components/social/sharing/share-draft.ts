@@ -15,7 +15,7 @@ import { VivimError } from '../../../../node-core/contract/errors.ts'
 import { actions, type ConsentRule, consentRule, defaultPermissions } from '../../../../node-core/contract/social/policy.ts'
 import { checksum } from '../../../checksum.ts'
 import type { Call } from '../../../client.ts'
-import { useSavedDraft } from '../../../queries/drafts.ts'
+import { NEWEST_COLLECTION, useDraftWriter, useSavedDraft } from '../../../queries/drafts.ts'
 import { useNewKey } from '../../../queries/writes.ts'
 
 /** The share gets a one-time invite, which may lead into one of its circles. */
@@ -105,9 +105,17 @@ export function parseShareDraft(text: string): ShareDraft {
 }
 
 /** The user's input in the share dialog. Undefined while it loads. Writing undefined discards it. */
-export function useShareDraft(place: string, opening: ShareDraft['opening']) {
+export function useShareDraft(opened: Opening) {
   const newKey = useNewKey()
-  const [text, write] = useSavedDraft(place)
+  const [place] = useState(() => placeOf(opened))
+  const [text, writeOwn] = useSavedDraft(place)
+  const writeNewest = useDraftWriter(NEWEST_COLLECTION)
+  const opening = { source: opened.initial, circle: opened.circle }
+  const isCollection = !opened.share && !opened.again && Boolean(opened.initial.headings?.length)
+  function write(draft: string): void {
+    writeOwn(draft)
+    if (isCollection && (draft || text)) writeNewest(draft)
+  }
   // Only stored text is validated, so a half-typed value cannot discard the rest.
   const [edited, setEdited] = useState<ShareDraft>()
   const stored = useMemo(() => (text === undefined ? undefined : parseShareDraft(text)), [text])

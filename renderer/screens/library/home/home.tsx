@@ -38,7 +38,10 @@ import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
 const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
 const MemoryLink = lazy(() => import('./memory-link.tsx'))
 const FromFriends = lazy(() => import('./from-friends.tsx'))
-const DeviceDrafts = lazy(() => import('../../../components/social/sharing/device-drafts.tsx'))
+const DeviceDrafts = lazy(() => import('../../../components/social/sharing/unsent-drafts.tsx'))
+const UnfinishedCollection = lazy(async () => ({
+  default: (await import('../../../components/social/sharing/unsent-drafts.tsx')).UnfinishedCollection,
+}))
 const WaitingDrafts = lazy(() => import('../../../components/social/sharing/waiting-drafts.tsx'))
 const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 
@@ -101,6 +104,7 @@ export function Home({ isNarrow }: { isNarrow: boolean }) {
           <Suspense>
             {isSettled && <FromFriends />}
             {isSettled && <WaitingDrafts />}
+            {isSettled && <UnfinishedCollection />}
             {isSettled && isDevice && <DeviceDrafts />}
           </Suspense>
           <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
