@@ -49,7 +49,8 @@ export interface DirectoryDeps {
 export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
 export function createDirectory(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'records' | 'sharedRows' | 'storage'> & HandlesContext,
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'sharedRows' | 'storage'> &
+    HandlesContext,
   { delivery, fediverse }: DirectoryDeps,
 ) {
   const { records, clock } = context
@@ -78,6 +79,8 @@ export function createDirectory(
     const [, name, host] = /^@?([^@/]+)@([^@/]+)$/.exec(who.trim().toLowerCase()) ?? []
     if (!origin || !name || host !== new URL(origin).host) return await delivery.resolve(account, who, signal)
     const local = await accountByHandle(name)
+    // Another process of a cluster may hold the account. The request to it stays inside the cluster.
+    if (!local && context.config.databaseUrl) return await delivery.resolve(account, who, signal)
     if (!local || !(await delivery.isHome(local))) throw new VivimError('not-found', 'Nobody on this server has that handle.')
     return { ...(await delivery.resolve(account, `${origin}/actor/${local}`, signal)), handle: `${name}@${host}` }
   }

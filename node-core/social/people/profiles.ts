@@ -10,7 +10,7 @@ import type { HandlesContext } from './handles.ts'
 export type Profiles = ReturnType<typeof createProfiles>
 
 export function createProfiles(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'> &
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'> &
     HandlesContext,
   deps: DirectoryDeps,
 ) {
