@@ -4,6 +4,10 @@
  * `--chats FOLDER` has a folder of exports or sessions for each person, named after their language, as in `es-1`.
  * `--pages FOLDER` has pages and components. `kit/share-labels.json` holds the hashes of the harmless values and of the chats
  * whose warning is right (model-labelled). `--list` prints everything, to be labelled.
+ *
+ * The labelled chats are from `yoonchoonkoon/chatgpt-archive`, `PendlimarriSivasankar/Spark-first`, `ramon15martins15-cell/Rowts`,
+ * `RainChinChao/Chatgpt-Aided-veRIPY-CARIPY-`, `gypadham/PoSales_Summary_Sep1-Project-for-DA`, `dOwOd/exvs2-cost-calculator` and
+ * `senlongyugood/Mini-SimCLR-`. The pages are from `simonw/tools`, `amithmkini/claude-artifacts` and `smeyerhuky/claude-react`.
  */
 import { hash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'

@@ -2,6 +2,7 @@
  * What a summary costs and tells. By default: the CPU for a turn added to the longest session of a history of `--size` megabytes, with and without
  * reading the session's work afterwards, against 0.5.0. Linux only.
  * With `--sessions FOLDER --repository GIT_DIR`: `blame` on real sessions, and outcomes and fixes to be labelled.
+ * The repository's commits must name their sessions, as those of `entireio/cli` do.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { basename, join } from 'node:path'

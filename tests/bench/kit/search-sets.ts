@@ -91,7 +91,10 @@ function blocksOf(line: string): { text: string; failed: boolean }[] {
   }))
 }
 
-/** Claude Code sessions, named by their ids. An error is a line of a failed command that few sessions have. */
+/**
+ * Claude Code sessions, named by their ids, such as those that the developers of `entireio/cli` publish. An error is a line of a
+ * failed command that few sessions have.
+ */
 async function readErrors(files: readonly string[]): Promise<SearchSet> {
   const sessions = []
   for (const file of files) {
