@@ -28,28 +28,24 @@ const draftQuery = (call: Client['call'], place: string) =>
     retry: false,
   })
 
-/** The text is undefined while it loads. */
-export function useSavedDraft(place: string): readonly [string | undefined, (change: DraftChange) => void] {
-  const { call } = useClient()
-  const unsavedDrafts = useDrafts()
-  const [unsaved] = useDraft(place)
-  const { data, isError } = useQuery(draftQuery(call, place))
-  const write = useDraftWriter(place)
-  useEffect(() => {
-    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
-  }, [place, unsavedDrafts, write])
-  return [unsaved || (data ?? (isError ? '' : undefined)), write]
+interface DraftRead {
+  /** Why it is not known whether the node has a draft. */
+  error: Error | null
+  /** Resolves to the text that the node has now. */
+  again(): Promise<string | undefined>
 }
 
-/** Changes a draft without loading it. */
-export function useDraftWriter(place: string): (change: DraftChange) => void {
+/** The text is undefined while it loads, and empty if it cannot be read. */
+export function useSavedDraft(place: string): readonly [string | undefined, (change: DraftChange) => void, DraftRead] {
   const { call } = useClient()
   const queries = useQueryClient()
   const unsavedDrafts = useDrafts()
+  const [unsaved] = useDraft(place)
+  const { data, error, refetch } = useQuery(draftQuery(call, place))
   // A query tells its components of a change only later, and a field must show each change at once.
   const [, render] = useReducer((count: number) => count + 1, 0)
 
-  return useCallback(
+  const write = useCallback(
     (change: DraftChange): void => {
       const { queryKey } = draftQuery(call, place)
       const { timers, saves } = unsavedDrafts
@@ -85,6 +81,11 @@ export function useDraftWriter(place: string): (change: DraftChange) => void {
     },
     [call, place, queries, unsavedDrafts],
   )
+  useEffect(() => {
+    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
+  }, [place, unsavedDrafts, write])
+  const read = { error: unsaved || data !== undefined ? null : error, again: async () => (await refetch()).data }
+  return [unsaved || (data ?? (error ? '' : undefined)), write, read]
 }
 
 /** Removes a text that was just saved or sent from its draft, and keeps what was typed since. */

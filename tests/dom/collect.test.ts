@@ -2,6 +2,7 @@
 
 import { afterAll, expect, it } from 'vitest'
 import { isPartHeading } from '../../node-core/contract/social/parts.ts'
+import { forgetEntryStates } from '../../renderer/app/entry-state.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { fill, hides, loaded, navigate, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
@@ -33,6 +34,7 @@ async function send() {
   return { ...post, headings: post.content.units.filter(isPartHeading).map(({ text }) => text.trim()) }
 }
 async function shareStarred(...some: string[]): Promise<void> {
+  forgetEntryStates()
   await openApp(ada, '/')
   await user.click(await screen.findByRole('link', { name: 'Show all' }))
   for (const fruit of some) await tick(new RegExp(`Harvest ${fruit}`))
@@ -90,6 +92,40 @@ it('leads back to an arranged post after a reload, until it is sent', async () =
   expect((await send()).content.title).toBe('Late summer')
   await hides('Unfinished post')
   await waitFor(async () => expect(await ada.call('drafts.get', { place: 'newest collection' })).toEqual({ text: '' }))
+})
+
+async function arrange(title: string, ...some: string[]): Promise<void> {
+  await shareStarred(...some)
+  await fill(screen.getByRole('textbox', { name: 'Title' }), title)
+  await waitFor(async () => expect((await ada.call('drafts.get', { place: 'newest collection' })).text).toContain(title))
+}
+
+it('opens no editor until a draft that could not be read has been read', async () => {
+  await arrange('Stone fruit', 'plums', 'cherries')
+  let isFailing = true
+  const failure = () => Response.json({ code: 'internal', status: 500, title: 'Failed.' }, { status: 500 })
+  await openApp(ada, '/shares', {
+    intercept: async (route, send) => (isFailing && /^GET .*drafts\?place=share/.test(route) ? failure() : await send()),
+  })
+  await press(/Stone fruit/)
+  await screen.findByRole('button', { name: 'Try again' })
+  expect(screen.queryByRole('textbox', { name: 'Title' })).toBeNull()
+  isFailing = false
+  await press('Try again')
+  await screen.findByDisplayValue('Stone fruit')
+  await press('Discard draft')
+  await hides('Unfinished post')
+})
+
+it('keeps the way back to the newest arrangement when an older one is discarded', async () => {
+  await arrange('Older', 'pears', 'quinces')
+  await arrange('Newer', 'grapes', 'olives')
+  await shareStarred('pears', 'quinces')
+  await press('Discard draft')
+  await navigate('/shares')
+  await press(/Newer/)
+  await press('Discard draft')
+  await hides('Unfinished post')
 })
 
 it('drops a suggested heading when the turn that it came from is left out', async () => {

@@ -6,6 +6,8 @@ import { useText } from '../../../app/language/language.tsx'
 import { useWrite } from '../../../queries/write.ts'
 import { ErrorSubject } from '../../errors.ts'
 import { useReturnFocus } from '../../hooks/use-return-focus.ts'
+import { ErrorNotice } from '../../notice.tsx'
+import { Modal } from '../../overlays/modal.tsx'
 import { OtherPosts, useOtherPosts } from './other-posts.tsx'
 import { type Opening, useShareDraft } from './share-draft.ts'
 import { type DialogProps, Editor } from './share-editor.tsx'
@@ -64,7 +66,8 @@ export default function ShareDialog(props: DialogProps) {
 }
 
 function Post({ hidden, ...props }: DialogProps & Step & { changed(source: ShareSource): void; shareAgain(share: Share): void }) {
-  const { draft, ...drafting } = useShareDraft(props)
+  const text = useText()
+  const { draft, unread, ...drafting } = useShareDraft(props)
   const { sent, handOut } = useHandOut(props.share?.link)
   const [changes, setChanges] = useState<ShareSource>()
   function showLink(saved: Saved, hiding: ShareSource | undefined): void {
@@ -72,6 +75,12 @@ function Post({ hidden, ...props }: DialogProps & Step & { changed(source: Share
     handOut(saved)
   }
   if (sent) return <Sent sent={sent} close={changes ? () => props.changed(changes) : props.close} />
+  if (unread)
+    return (
+      <Modal title={text('social.share')} close={props.close}>
+        <ErrorNotice error={unread.error} again={() => void unread.again()} />
+      </Modal>
+    )
   return (
     <ErrorSubject value="share">
       {draft && <Editor {...props} hidden={hidden} draft={draft} {...drafting} handOut={showLink} />}

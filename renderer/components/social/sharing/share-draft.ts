@@ -11,11 +11,12 @@ import {
   shareSource,
   shares,
 } from '../../../../node-core/contract/api/social/shares.ts'
-import { VivimError } from '../../../../node-core/contract/errors.ts'
+import { isVivimError, VivimError } from '../../../../node-core/contract/errors.ts'
 import { actions, type ConsentRule, consentRule, defaultPermissions } from '../../../../node-core/contract/social/policy.ts'
+import { useIsAway } from '../../../app/offline-context.tsx'
 import { checksum } from '../../../checksum.ts'
 import type { Call } from '../../../client.ts'
-import { NEWEST_COLLECTION, useDraftWriter, useSavedDraft } from '../../../queries/drafts.ts'
+import { NEWEST_COLLECTION, useSavedDraft } from '../../../queries/drafts.ts'
 import { useNewKey } from '../../../queries/writes.ts'
 
 /** The share gets a one-time invite, which may lead into one of its circles. */
@@ -108,14 +109,16 @@ export function parseShareDraft(text: string): ShareDraft {
 export function useShareDraft(opened: Opening) {
   const newKey = useNewKey()
   const [place] = useState(() => placeOf(opened))
-  const [text, writeOwn] = useSavedDraft(place)
-  const writeNewest = useDraftWriter(NEWEST_COLLECTION)
-  const opening = { source: opened.initial, circle: opened.circle }
+  const [text, writeOwn, read] = useSavedDraft(place)
   const isCollection = !opened.share && !opened.again && Boolean(opened.initial.headings?.length)
+  const [newest, writeNewest] = useSavedDraft(isCollection ? NEWEST_COLLECTION : place)
+  const opening = { source: opened.initial, circle: opened.circle }
   function write(draft: string): void {
     writeOwn(draft)
-    if (isCollection && (draft || text)) writeNewest(draft)
+    if (isCollection && (draft || newest === text)) writeNewest(draft)
   }
+  // Starting afresh would show what an unread draft hides. A phone without its computer cannot send, and begins its own draft.
+  const isUnread = !useIsAway() && read.error !== null && !isVivimError(read.error, 'not-found', 'forbidden')
   // Only stored text is validated, so a half-typed value cannot discard the rest.
   const [edited, setEdited] = useState<ShareDraft>()
   const stored = useMemo(() => (text === undefined ? undefined : parseShareDraft(text)), [text])
@@ -129,7 +132,7 @@ export function useShareDraft(opened: Opening) {
     setEdited(edited ?? stored)
     write('')
   }
-  return { draft: edited ?? stored, hasDraft: Boolean(text), save, finish }
+  return { draft: edited ?? stored, unread: isUnread ? read : undefined, hasDraft: Boolean(text), save, finish }
 }
 
 /** The browser's country, whose national phone numbers are redacted too. */

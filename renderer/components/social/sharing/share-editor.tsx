@@ -235,7 +235,7 @@ export function Editor(props: EditorProps) {
         preview.error && !isAway ? (
           <ErrorNotice
             error={preview.error}
-            again={isVivimError(preview.error, 'unavailable') ? () => void preview.refetch() : undefined}
+            again={isVivimError(preview.error, 'unavailable', 'internal') ? () => void preview.refetch() : undefined}
           />
         ) : (
           hasItems && preview.isLoading && <Loading />

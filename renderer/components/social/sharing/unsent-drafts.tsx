@@ -24,12 +24,25 @@ export default function DeviceDrafts() {
 /** The post of several parts that the user last arranged, and has neither sent nor discarded. */
 export function UnfinishedCollection() {
   const text = useText()
-  const [draft] = useSavedDraft(NEWEST_COLLECTION)
-  return <DraftList heading={text('redaction.part.unfinished')} drafts={draft ? [{ id: NEWEST_COLLECTION, draft }] : []} />
+  const [draft, , read] = useSavedDraft(NEWEST_COLLECTION)
+  return (
+    <DraftList
+      heading={text('redaction.part.unfinished')}
+      drafts={draft ? [{ id: NEWEST_COLLECTION, draft }] : []}
+      reread={read.again}
+    />
+  )
+}
+
+interface ListProps {
+  heading: string
+  drafts: readonly { id: string; draft: string }[]
+  /** For a draft on the node, which erases it without a notice when one of its conversations is deleted. */
+  reread?: () => Promise<string | undefined>
 }
 
 /** Renders nothing without any drafts. */
-function DraftList({ heading, drafts }: { heading: string; drafts: readonly { id: string; draft: string }[] }) {
+function DraftList({ heading, drafts, reread }: ListProps) {
   const text = useText()
   // The dialog outlives its row, which can go when the draft is edited or sent.
   const [opened, open] = useState<ShareDraft['opening']>()
@@ -43,7 +56,11 @@ function DraftList({ heading, drafts }: { heading: string; drafts: readonly { id
               const draft = parseShareDraft(stored)
               return (
                 <li key={id}>
-                  <Row as="button" name={<DraftName draft={draft} />} onClick={() => open(draft.opening)}>
+                  <Row
+                    as="button"
+                    name={<DraftName draft={draft} />}
+                    onClick={async () => open(parseShareDraft((await reread?.()) ?? stored).opening)}
+                  >
                     <RowFacts facts={[text('phone.unsent')]} />
                   </Row>
                 </li>

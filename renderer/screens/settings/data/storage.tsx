@@ -6,6 +6,7 @@ import { formatBytes } from '../../../components/format/bytes.ts'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../../components/parts.tsx'
+import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { type StorageUse, useStorage } from '../../../queries/storage.ts'
 import { DataFolder } from './data-folder.tsx'
 import { ExportPart } from './export.tsx'
@@ -41,6 +42,7 @@ export function StorageSection() {
 function DiskUsage({ use }: { use: StorageUse }) {
   const text = useText()
   const intl = useIntl()
+  const isHosted = useIsHostedUser()
   return (
     <div className={css.use}>
       {/* Decorative: the table has the same data. */}
@@ -76,7 +78,7 @@ function DiskUsage({ use }: { use: StorageUse }) {
         </tfoot>
       </table>
       <Facts>
-        <Fact name={text('settings.storage.free')}>{formatBytes(use.free, intl)}</Fact>
+        {!isHosted && <Fact name={text('settings.storage.free')}>{formatBytes(use.free, intl)}</Fact>}
         <Fact name={text('settings.storage.quota')}>
           {use.quota === null
             ? text('settings.storage.quota.none')
