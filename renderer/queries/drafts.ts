@@ -9,6 +9,7 @@ import { drafts } from '../../node-core/contract/api/social/drafts.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useDraft, useDrafts } from '../app/drafts-context.tsx'
+import { useIsAway } from '../app/offline-context.tsx'
 import type { Client } from '../client.ts'
 
 const SAVE_DELAY_MS = 300
@@ -35,22 +36,36 @@ interface DraftRead {
   again(): Promise<string | undefined>
 }
 
-/** The text is undefined while it loads, and empty if it cannot be read. */
-export function useSavedDraft(place: string): readonly [string | undefined, (change: DraftChange) => void, DraftRead] {
+/** Combines the stored draft with what was typed before it was read. */
+type Join = (stored: string, typed: string) => string
+
+export const joinLines: Join = (stored, typed) => [stored, typed].filter(Boolean).join('\n')
+
+const applied = (change: DraftChange, current: string): string => (typeof change === 'string' ? change : change(current))
+
+/**
+ * The text is undefined while it loads, and empty if it cannot be read. Typing is possible in both cases: that text stays in
+ * memory until the stored draft is read, so that it cannot overwrite the draft.
+ */
+export function useSavedDraft(
+  place: string,
+  join: Join = joinLines,
+): readonly [string | undefined, (change: DraftChange) => void, DraftRead] {
   const { call } = useClient()
   const queries = useQueryClient()
   const unsavedDrafts = useDrafts()
   const [unsaved] = useDraft(place)
-  const { data, error, refetch } = useQuery(draftQuery(call, place))
+  const earlyPlace = `early ${place}`
+  const [early] = useDraft(earlyPlace)
+  const { data, error, refetch } = useQuery({ ...draftQuery(call, place), refetchInterval: early ? RETRY_DELAY_MS : false })
   // A query tells its components of a change only later, and a field must show each change at once.
   const [, render] = useReducer((count: number) => count + 1, 0)
 
-  const write = useCallback(
+  const save = useCallback(
     (change: DraftChange): void => {
       const { queryKey } = draftQuery(call, place)
       const { timers, saves } = unsavedDrafts
-      const current = (): string => unsavedDrafts.text(place) || (queries.getQueryData(queryKey) ?? '')
-      const text = typeof change === 'string' ? change : change(current())
+      const text = applied(change, unsavedDrafts.text(place) || (queries.getQueryData(queryKey) ?? ''))
       let timer: ReturnType<typeof setTimeout>
       function remember(): void {
         void queries.cancelQueries({ queryKey })
@@ -81,11 +96,29 @@ export function useSavedDraft(place: string): readonly [string | undefined, (cha
     },
     [call, place, queries, unsavedDrafts],
   )
+  const write = useCallback(
+    (change: DraftChange): void => {
+      const typed = unsavedDrafts.text(earlyPlace)
+      const isRead = unsavedDrafts.text(place) !== '' || queries.getQueryData(draftQuery(call, place).queryKey) !== undefined
+      if (isRead && !typed) save(change)
+      else unsavedDrafts.write(earlyPlace, applied(change, typed))
+    },
+    [call, place, earlyPlace, queries, unsavedDrafts, save],
+  )
   useEffect(() => {
-    if (unsavedDrafts.text(place)) write(unsavedDrafts.text(place))
-  }, [place, unsavedDrafts, write])
+    if (unsavedDrafts.text(place)) save(unsavedDrafts.text(place))
+  }, [place, unsavedDrafts, save])
+  // A phone without its computer begins its own draft, which it can then store.
+  const isAway = useIsAway()
+  const canJoin = early !== '' && (data !== undefined || (isAway && error !== null))
+  useEffect(() => {
+    const typed = unsavedDrafts.text(earlyPlace)
+    if (!canJoin || !typed) return
+    unsavedDrafts.write(earlyPlace, '')
+    save((stored) => (stored ? join(stored, typed) : typed))
+  }, [canJoin, earlyPlace, unsavedDrafts, save, join])
   const read = { error: unsaved || data !== undefined ? null : error, again: async () => (await refetch()).data }
-  return [unsaved || (data ?? (error ? '' : undefined)), write, read]
+  return [early || unsaved || (data ?? (error ? '' : undefined)), write, read]
 }
 
 /** Removes a text that was just saved or sent from its draft, and keeps what was typed since. */

@@ -2,7 +2,7 @@
 import { useMemo } from 'react'
 import { z } from 'zod'
 import { chats } from '../../node-core/contract/api/social/chats.ts'
-import { useSavedDraft } from './drafts.ts'
+import { joinLines, useSavedDraft } from './drafts.ts'
 import { useNewKey } from './writes.ts'
 
 const draftFile = z.object({
@@ -43,9 +43,17 @@ function parse(text: string): MessageDraft {
 export const isBlank = ({ text, replyTo, files, passage }: DraftContent): boolean =>
   !text && !replyTo && !files?.length && !passage
 
+function join(storedText: string, typedText: string): string {
+  const [stored, typed] = [parse(storedText), parse(typedText)]
+  const unsent = [...(stored.unsent ?? []), ...(typed.unsent ?? [])]
+  const files = [...(stored.files ?? []), ...(typed.files ?? [])]
+  const joined = isBlank(typed) ? stored : { ...stored, ...typed, text: joinLines(stored.text, typed.text), files }
+  return JSON.stringify({ ...joined, unsent })
+}
+
 export function useMessageDraft(place: string) {
   const newKey = useNewKey()
-  const [stored = '', write] = useSavedDraft(place)
+  const [stored = '', write] = useSavedDraft(place, join)
   const actions = useMemo(() => {
     function update(next: (current: MessageDraft) => MessageDraft): void {
       write((text) => {

@@ -132,6 +132,27 @@ const loseAnswer: AppOptions = {
   intercept: (route, send) => (isSend(route) ? send().then(() => Promise.reject(new TypeError())) : send()),
 }
 const storedDraft = async () => (await ada.call('drafts.get', { place: `chat ${chat}` })).text
+
+it.each(['slow', 'failing'])('keeps the stored draft when the user types during a %s read of it', async (trouble) => {
+  await ada.call('drafts.set', { place: `chat ${chat}`, text: JSON.stringify({ key: 'first', text: 'From yesterday' }) })
+  const recovered = Promise.withResolvers<void>()
+  let hasRecovered = false
+  await openApp(ada, '/circles', {
+    async intercept(route, send) {
+      if (!route.startsWith('GET /api/v1/drafts') || hasRecovered) return await send()
+      return trouble === 'slow' ? recovered.promise.then(send) : Response.json({ code: 'internal' }, { status: 500 })
+    },
+  })
+  history.pushState(null, '', `/messages/${chat}`)
+  await fill(field(), 'From today')
+  hasRecovered = true
+  recovered.resolve()
+  await expect.poll(async () => (await field()).value, soon).toBe('From yesterday\nFrom today')
+  await expect.poll(async () => JSON.parse(await storedDraft()).text).toBe('From yesterday\nFrom today')
+  await fill(field(), '')
+  await expect.poll(storedDraft).toBe('')
+})
+
 const filesOf = (count: number) =>
   Array.from({ length: count }, (_, n) => new File([`file ${n}`], `file-${n}.txt`, { type: 'text/plain' }))
 const attach = (files: File[]) => user.upload(document.querySelector('main input[type=file][multiple]'), files)

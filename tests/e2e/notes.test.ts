@@ -101,4 +101,29 @@ describe('notes', () => {
     expect(await field(page).count()).toBe(0)
     await page.close()
   })
+
+  it('keep the stored draft when the user types before it has been read', async () => {
+    const page = await here.context.newPage()
+    const isDraft = (url: URL) => url.pathname.endsWith('/drafts')
+    async function beginNote(): Promise<void> {
+      await focusRow(page.locator('article').filter({ hasText: 'Lisbon.' }))
+      await page.keyboard.press('n')
+    }
+    const saving = () => page.waitForResponse((answer) => isDraft(new URL(answer.url())) && answer.request().method() === 'POST')
+    await page.goto(here.node.origin)
+    await page.locator('[data-conversation]', { hasText: 'One thing' }).click()
+    await beginNote()
+    await Promise.all([saving(), field(page).fill('From yesterday')])
+
+    const read = Promise.withResolvers<void>()
+    await page.route(isDraft, (route) => read.promise.then(() => route.continue()))
+    await page.reload()
+    await beginNote()
+    await field(page).fill('From today')
+    await Promise.all([saving(), read.resolve()])
+    await page.keyboard.type(', and more')
+    await expect.poll(() => field(page).innerText()).toBe('From yesterday\nFrom today, and more')
+    await Promise.all([saving(), field(page).press('Escape')])
+    await page.close()
+  })
 })

@@ -84,6 +84,13 @@ export default function TextEditor({ handle, note, initialText = '', label, onTe
     }
   }, [client, id])
 
+  // A stored draft that is read late comes before what was typed meanwhile.
+  useEffect(() => {
+    const typed = source?.text.toString() ?? ''
+    if (initialText.length > typed.length && initialText.endsWith(typed))
+      source?.text.insert(0, initialText.slice(0, initialText.length - typed.length))
+  }, [source, initialText])
+
   const undo = useRef<Y.UndoManager>(null)
   const view = useRef<ReturnType<typeof createTextView>>(null)
   useEffect(() => {
