@@ -45,6 +45,23 @@ it.each([
   expect(screen.getByRole('main').textContent).not.toMatch(/this machine|vivim stop|Allow devices on my network/i)
 })
 
+it('does not say in the help that the user’s own computer must be on', async () => {
+  await openApp(bo, '/help')
+  await shows('means that it has left this server')
+  expect(screen.getByRole('main').textContent).not.toMatch(/your computer (is|has to be) on/i)
+})
+
+it.each([
+  ['/settings/storage', 'Free disk space'],
+  ['/import/extension', 'Create the folder'],
+])('on %s, shows “%s” to the operator alone', async (path, words) => {
+  await openApp(ada, path)
+  await shows(words)
+  await openApp(bo, path)
+  await loaded()
+  await expect.poll(() => screen.getByRole('main').textContent).not.toContain(words)
+})
+
 it('has a hosted user’s wording for each message of the overview that says “this computer”', () => {
   const ids = Object.keys(english).filter((id) => id.startsWith('overview.') && /this (computer|one)/i.test(english[id]))
   expect(ids.filter((id) => !(id.replace('overview.', 'overview.hosted.') in english))).toEqual([])

@@ -40,7 +40,7 @@ it(
     await dialog.getByRole('checkbox', { name: 'Public' }).check()
     await press(dialog, 'Show list')
     await dialog.getByText('Find more names').click()
-    await dialog.getByText('no text leaves the computer').waitFor()
+    await dialog.getByText('none of your text is sent there').waitFor()
     expect(hub.starts).toEqual([])
     await press(dialog, 'Download (261 MB)')
     await press(dialog, 'Show text')

@@ -34,7 +34,7 @@ it('installs the model from a search, and finds a Spanish chat in English until 
 
   await page.goto(`${node.origin}/search`)
   await page.getByRole('searchbox').fill('car shaking')
-  await page.getByText('no text leaves the computer').waitFor()
+  await page.getByText('none of your text is sent there').waitFor()
   expect([hub.starts, await axeFindings(page)]).toEqual([[], []])
   await press(page, 'Download (220 MB)')
   await expect.poll(async () => (await find('car')).meaning, { ...slowly, interval: 2000 }).toEqual({ state: 'ready' })

@@ -2,6 +2,7 @@ import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
 import { builtSiteUrl } from '../../../node-core/contract/site.ts'
 import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import { keepInView } from '../../components/keep-in-view.ts'
 import { Page as Column } from '../../components/page.tsx'
 import { HelpText, NestedSections, Page, PageSection } from '../../components/parts.tsx'
@@ -121,7 +122,7 @@ function Steps({
   to: string
   name: string
 }) {
-  const text = useText()
+  const text = usePlaceText()
   return (
     <>
       <p>{text(`help.${topic}.text`)}</p>
