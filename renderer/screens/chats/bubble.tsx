@@ -9,7 +9,6 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
 import { Avatar } from '../../components/social/people/person.tsx'
 import { NotTold } from '../../components/social/sharing/share-state.tsx'
-import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
 import { useAccount } from '../../queries/account.ts'
 import { useWrite } from '../../queries/write.ts'
@@ -154,7 +153,7 @@ function Attachment({
   })
   return (
     <>
-      {image && <img className={social.picture} src={image} alt={name} />}
+      {image && <img className={css.picture} src={image} alt={name} />}
       <button
         type="button"
         className={css.file}

@@ -7,7 +7,7 @@ import { foldText } from '../../../../node-core/text/search/fold.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useJoinedCircles } from '../../../queries/circles.ts'
 import { useRead } from '../../../queries/social.ts'
-import post from '../posts/post.module.css'
+import { Button } from '../../button.tsx'
 import css from '../social.module.css'
 
 const MAX_SUGGESTIONS = 6
@@ -45,18 +45,9 @@ function Hints({ circle: { id, name, history }, comment = '', change }: CommentP
       <p>
         {text(offered.length > 0 ? 'circles.topics' : 'circles.topics.none')}
         {offered.slice(0, MAX_SUGGESTIONS).map((tag) => (
-          // On a phone, a card's style hides a tag that directly follows another.
-          <span key={tag}>
-            <button
-              type="button"
-              className={post.tag}
-              dir="auto"
-              onMouseDown={(event) => event.preventDefault()}
-              onClick={() => add(tag)}
-            >
-              #{tag}
-            </button>
-          </span>
+          <Button key={tag} kind="quiet" dir="auto" onMouseDown={(event) => event.preventDefault()} onClick={() => add(tag)}>
+            #{tag}
+          </Button>
         ))}
       </p>
       <p>{text(history ? 'circles.share.history' : 'circles.share.no-history', { name })}</p>
