@@ -26,7 +26,8 @@ const readers: Record<keyof typeof TYPE, (data: Uint8Array) => unknown> = {
 const extensionCodec = new ExtensionCodec()
 for (const name of Object.keys(TYPE) as (keyof typeof TYPE)[])
   extensionCodec.register({ type: TYPE[name], encode: () => null, decode: readers[name] })
-const decoder: Decoder = new Decoder({ extensionCodec })
+/** Whatever was stored must open, so there is no limit of depth. */
+const decoder: Decoder = new Decoder({ extensionCodec, maxDepth: Number.MAX_SAFE_INTEGER })
 
 /** An encoder keeps its largest buffer, so each value gets a new one. */
 const pack = (value: unknown): Uint8Array =>
