@@ -32,6 +32,12 @@ export function useIsAway(): boolean {
   return useSyncExternalStore(held?.offline.subscribe ?? never, isAway, isAway)
 }
 
+/** Whether this is a paired device that can store what its user writes. */
+export function useHasQueue(): boolean {
+  const held = useOffline()
+  return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.currentState.state === 'on')
+}
+
 /** This browser's id as a paired device. It is known before the device has signed in. */
 export function usePairedDevice(): Did | undefined {
   const connection = useOffline()?.connection

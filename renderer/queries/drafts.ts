@@ -9,8 +9,9 @@ import { drafts } from '../../node-core/contract/api/social/drafts.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useDraft, useDrafts } from '../app/drafts-context.tsx'
-import { useIsAway } from '../app/offline-context.tsx'
+import { useHasQueue } from '../app/offline-context.tsx'
 import type { Client } from '../client.ts'
+import { EARLY } from '../offline/social/unsent.ts'
 
 const SAVE_DELAY_MS = 300
 const RETRY_DELAY_MS = 2000
@@ -43,25 +44,15 @@ export const joinLines: Join = (stored, typed) => [stored, typed].filter(Boolean
 
 const applied = (change: DraftChange, current: string): string => (typeof change === 'string' ? change : change(current))
 
-/**
- * The text is undefined while it loads, and empty if it cannot be read. Typing is possible in both cases: that text stays in
- * memory until the stored draft is read, so that it cannot overwrite the draft.
- */
-export function useSavedDraft(
-  place: string,
-  join: Join = joinLines,
-): readonly [string | undefined, (change: DraftChange) => void, DraftRead] {
+/** Returns a function that shows a change at once, and stores it after a pause. */
+function useSave(place: string): (change: DraftChange) => void {
   const { call } = useClient()
   const queries = useQueryClient()
   const unsavedDrafts = useDrafts()
-  const [unsaved] = useDraft(place)
-  const earlyPlace = `early ${place}`
-  const [early] = useDraft(earlyPlace)
-  const { data, error, refetch } = useQuery({ ...draftQuery(call, place), refetchInterval: early ? RETRY_DELAY_MS : false })
   // A query tells its components of a change only later, and a field must show each change at once.
   const [, render] = useReducer((count: number) => count + 1, 0)
 
-  const save = useCallback(
+  return useCallback(
     (change: DraftChange): void => {
       const { queryKey } = draftQuery(call, place)
       const { timers, saves } = unsavedDrafts
@@ -96,29 +87,58 @@ export function useSavedDraft(
     },
     [call, place, queries, unsavedDrafts],
   )
+}
+
+/**
+ * The text is undefined while it loads, and empty if it cannot be read. Typing is possible in both cases: that text stays
+ * apart until the stored draft is read, so that it cannot overwrite the draft. A paired device stores it meanwhile.
+ * Without `join`, the two are never combined: the stored draft returns once the typed one is sent or discarded.
+ */
+export function useSavedDraft(
+  place: string,
+  join?: Join,
+): readonly [string | undefined, (change: DraftChange) => void, DraftRead] {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const unsavedDrafts = useDrafts()
+  const hasQueue = useHasQueue()
+  const earlyPlace = EARLY + place
+  const [save, saveEarly] = [useSave(place), useSave(earlyPlace)]
+  const [[unsaved], [unsavedEarly]] = [useDraft(place), useDraft(earlyPlace)]
+  const onDevice = useQuery({ ...draftQuery(call, earlyPlace), enabled: hasQueue })
+  // While a save waits, a read of the device's text may be out of date.
+  const early = unsavedEarly || (unsavedDrafts.timers.has(earlyPlace) ? '' : (onDevice.data ?? ''))
+  const waits = early !== '' && join !== undefined
+  const { data, error, refetch } = useQuery({ ...draftQuery(call, place), refetchInterval: waits && RETRY_DELAY_MS })
+  const textAt = useCallback(
+    (at: string): string | undefined =>
+      unsavedDrafts.text(at) || (unsavedDrafts.timers.has(at) ? '' : queries.getQueryData(draftQuery(call, at).queryKey)),
+    [call, queries, unsavedDrafts],
+  )
+  const writeEarly = useCallback(
+    (text: string): void => (hasQueue ? saveEarly(text) : unsavedDrafts.write(earlyPlace, text)),
+    [hasQueue, saveEarly, earlyPlace, unsavedDrafts],
+  )
   const write = useCallback(
     (change: DraftChange): void => {
-      const typed = unsavedDrafts.text(earlyPlace)
-      const isRead = unsavedDrafts.text(place) !== '' || queries.getQueryData(draftQuery(call, place).queryKey) !== undefined
-      if (isRead && !typed) save(change)
-      else unsavedDrafts.write(earlyPlace, applied(change, typed))
+      const typed = textAt(earlyPlace) ?? ''
+      if (textAt(place) !== undefined && !typed) save(change)
+      else writeEarly(applied(change, typed))
     },
-    [call, place, earlyPlace, queries, unsavedDrafts, save],
+    [place, earlyPlace, textAt, save, writeEarly],
   )
   useEffect(() => {
     if (unsavedDrafts.text(place)) save(unsavedDrafts.text(place))
   }, [place, unsavedDrafts, save])
-  // A phone without its computer begins its own draft, which it can then store.
-  const isAway = useIsAway()
-  const canJoin = early !== '' && (data !== undefined || (isAway && error !== null))
+  const canJoin = waits && data !== undefined
   useEffect(() => {
-    const typed = unsavedDrafts.text(earlyPlace)
-    if (!canJoin || !typed) return
-    unsavedDrafts.write(earlyPlace, '')
+    const typed = canJoin && textAt(earlyPlace)
+    if (!typed || !join) return
+    writeEarly('')
     save((stored) => (stored ? join(stored, typed) : typed))
-  }, [canJoin, earlyPlace, unsavedDrafts, save, join])
+  }, [canJoin, earlyPlace, textAt, writeEarly, save, join])
   const read = { error: unsaved || data !== undefined ? null : error, again: async () => (await refetch()).data }
-  return [early || unsaved || (data ?? (error ? '' : undefined)), write, read]
+  return [early || unsaved || (onDevice.isLoading ? undefined : (data ?? (error ? '' : undefined))), write, read]
 }
 
 /** Removes a text that was just saved or sent from its draft, and keeps what was typed since. */

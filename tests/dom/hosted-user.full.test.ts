@@ -62,6 +62,18 @@ it.each([
   await expect.poll(() => screen.getByRole('main').textContent).not.toContain(words)
 })
 
+it('offers no way of pairing that would change the server’s network settings', async () => {
+  await openApp(bo, '/settings/devices')
+  await press(english['devices.add'])
+  await shows('This server has no address for phones.')
+  expect(screen.getByRole('dialog').textContent).not.toMatch(/At home|Anywhere|this computer/i)
+})
+
+it('calls the server “This server” in the Network picture', async () => {
+  await openApp(bo, '/settings/network')
+  await shows('This server', await screen.findByRole('figure'))
+})
+
 it('has a hosted user’s wording for each message of the overview that says “this computer”', () => {
   const ids = Object.keys(english).filter((id) => id.startsWith('overview.') && /this (computer|one)/i.test(english[id]))
   expect(ids.filter((id) => !(id.replace('overview.', 'overview.hosted.') in english))).toEqual([])

@@ -26,6 +26,16 @@ it('creates a token that reads no messages by default', async () => {
   expect(screen.queryByText(/^Reads (your direct|the secret)/)).toBeNull()
 })
 
+it.each(['New token', 'New upload token'])('refuses a name that another token has, under “%s”', async (button) => {
+  await node.call('tokens.create', { name: 'Mine', scopes: ['read'], expires: null })
+  await openApp(node, page)
+  await press(button)
+  await fill(screen.findByRole('textbox', { name: 'Name' }), 'Mine ')
+  await press('Create')
+  await shows('Another token has this name.')
+  expect(await tokens()).toHaveLength(1)
+})
+
 it('says of a token that it reads messages and secret links', async () => {
   await create('New token', async () => {
     await user.selectOptions(screen.getByRole('combobox', { name: 'Permissions' }), '3')

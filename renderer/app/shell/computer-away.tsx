@@ -22,7 +22,7 @@ export default function ComputerAway({ figures }: { figures: CacheStats }) {
   useLearnAddresses()
   const isOverdue = useIsUpdateOverdue()
   const isFirstPage = ['/', '/feed'].includes(useLocation()[0])
-  // The dialog outlives the draft, which leaves this device when it is edited or sent.
+  // The dialog outlives the draft, which can leave this device when it is edited.
   const [reviewed, review] = useState<ShareDraft['opening']>()
   const drafts = social.unsent.flatMap(({ draft }) => (draft ? (parseShareDraft(draft).opening ?? []) : []))
   const refused = social.unsent.filter((action) => action.refused).length

@@ -8,6 +8,7 @@ import { notifications } from '../../../node-core/contract/api/social/notificati
 import type { ErrorCode } from '../../../node-core/contract/errors.ts'
 import type { Method } from '../../../node-core/contract/method.ts'
 import type { Client } from '../../client.ts'
+import { EARLY } from './unsent.ts'
 
 /** The names are stored in browsers, so they must not change. */
 export const actionMethods = {
@@ -48,11 +49,14 @@ export interface ActionSummary {
   readonly draft?: string
 }
 
-/** A share is never sent from the queue, because the user has not seen its preview. */
-export const isShareDraft = ({ kind, input }: Action): boolean =>
-  kind === 'draft' && /^share\b/.test(input.place) && input.text !== ''
+export const isEarlyDraft = ({ kind, input }: Action): boolean => kind === 'draft' && input.place.startsWith(EARLY)
 
-export const isDue = (action: Action): boolean => !action.sent && !action.refused && !isShareDraft(action)
+/** A share is never sent from the queue, because the user has not seen its preview. */
+const isShareDraft = ({ kind, input }: Action): boolean =>
+  kind === 'draft' && /^share\b/.test(input.place.replace(EARLY, '')) && input.text !== ''
+
+export const isDue = (action: Action): boolean =>
+  !action.sent && !action.refused && !isShareDraft(action) && !isEarlyDraft(action)
 
 /** Actions with the same subject are sent in order. */
 export function subjectOf({ id, kind, input }: Action): string {

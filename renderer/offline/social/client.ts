@@ -9,12 +9,12 @@ import type { Client } from '../../client.ts'
 import { fallbackTimeoutMs } from '../fallback.ts'
 import { notCached } from '../reads.ts'
 import { requestTimeoutMs, withTimeout } from '../timeout.ts'
-import { type Action, type ActionKind, actionMethods, isDue, perform, subjectOf } from './actions.ts'
+import { type Action, type ActionKind, actionMethods, isDue, isEarlyDraft, perform, subjectOf } from './actions.ts'
 import { type Copies, copyId } from './copies.ts'
 import { messageOf, overlays, replyOf } from './overlay.ts'
 import { markSent, type Queue } from './queue.ts'
 import { createSocialReads } from './reads.ts'
-import { unsentMark } from './unsent.ts'
+import { EARLY, unsentMark } from './unsent.ts'
 
 export interface SocialClientDeps {
   readonly copies: Copies
@@ -96,6 +96,11 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     const action = { id, kind, input: input.data, body, time: deps.now() } as Action
     const earlier = (await queue.all().catch(() => [])).filter((one) => subjectOf(one) === subjectOf(action))
     const replaced = kind === 'draft' || kind === 'save' ? earlier : []
+    if (isEarlyDraft(action)) {
+      await (given['text'] ? deps.withRoom(() => queue.add(action, replaced)) : queue.remove(replaced))
+      await deps.queued(action)
+      return unsentMark
+    }
     const mustWait = isAway() || earlier.some((one) => isDue(one) && !sending.has(one.id))
     sending.add(id)
     try {
@@ -155,9 +160,11 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     if (kind === 'delete-message' || kind === 'delete-reply')
       return (await withdraw(kind, input)) ? {} : await base.call(method, input, signal)
     if (kind) return await act(kind, input, undefined, signal)
-    if (method === drafts['drafts.get'])
+    if (method === drafts['drafts.get']) {
       for (const one of await queue.all())
         if (one.kind === 'draft' && one.input.place === input['place']) return { text: one.input.text }
+      if (String(input['place']).startsWith(EARLY)) return { text: '' }
+    }
     const kept = reads.get(method)
     if (!kept) return await base.call(method, input, signal)
     async function ask(limited: AbortSignal): Promise<unknown> {

@@ -7,14 +7,14 @@ import { PlainForm } from '../../components/forms/form.tsx'
 import { limitOf } from '../../components/forms/limits.ts'
 import css from '../../components/forms/note-editor.module.css'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useSavedDraft, withoutSaved } from '../../queries/drafts.ts'
+import { joinLines, useSavedDraft, withoutSaved } from '../../queries/drafts.ts'
 import { useWriteNote } from '../../queries/library/notes.ts'
 import { useWrite } from '../../queries/write.ts'
 
 /** A new-note form. Ctrl/⌘ Enter saves. */
 export function NoteForm() {
   const text = useText()
-  const [value = '', setValue] = useSavedDraft('note')
+  const [value = '', setValue] = useSavedDraft('note', joinLines)
   const words = value.trim()
   const field = useRef<HTMLTextAreaElement>(null)
   const writeNote = useWriteNote()

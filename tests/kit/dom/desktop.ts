@@ -1,7 +1,7 @@
 /** Plays the desktop app for the jsdom window. Pass its `bridge` to `openApp`. */
 import type { ShellEvent } from '../../../node-core/contract/desktop/shell.ts'
 
-/** `answers` has each method's result by name. Other methods return undefined. */
+/** `answers` has each method's result by name, or `{ error }` for a refusal. Other methods return undefined. */
 export function playDesktopApp(answers: Readonly<Record<string, unknown>>) {
   const calls: { name: string; input: unknown }[] = []
   const listeners = new Set<(event: ShellEvent) => void>()
@@ -15,7 +15,8 @@ export function playDesktopApp(answers: Readonly<Record<string, unknown>>) {
       version: '1.0.0',
       async call(name: string, input: unknown) {
         calls.push({ name, input })
-        return { value: answers[name] }
+        const answer = answers[name]
+        return answer instanceof Object && 'error' in answer ? answer : { value: answer }
       },
       on(listener: (event: ShellEvent) => void) {
         listeners.add(listener)

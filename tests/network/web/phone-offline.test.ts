@@ -1,6 +1,7 @@
 /** A phone and its computer in one home, a friend in another, and two mail relays between them. */
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
+import { placeOf } from '../../../renderer/components/social/sharing/share-draft.ts'
 import { axeFindings } from '../../kit/browser/axe.ts'
 import { newNetworkPhone } from '../../kit/browser/network-phone.ts'
 import { press } from '../../kit/browser/social-browser.ts'
@@ -13,6 +14,8 @@ import { requires } from '../../kit/requires.ts'
 import { feedIds, replyTexts } from '../../kit/social/feed.ts'
 
 const go = (page: Page, name: string) => page.getByRole('link', { name }).first().click()
+/** The page warns before unloading while a draft is only in its memory. */
+const isSaved = (page: Page) => page.evaluate(() => dispatchEvent(new Event('beforeunload', { cancelable: true })))
 const messagesAt = async (node: ProcessNode) => (await node.call('chats.messages', {})).items.map(({ text }) => text)
 
 it('a phone reads an unopened post, replies and chats while its computer is off, and the friend gets each once', async (test) => {
@@ -57,6 +60,14 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   const { id } = await bo.call('shares.create', { comment: 'Rye loaf', pictures: [{ blob }], policy: { circles: [circle] } })
   // Only the picture takes more than 100 kB.
   await page.getByText(/^\d{3}\b.*\(posts: 1\)/).waitFor()
+  // The phone has not read these drafts.
+  const chat = `chat ${(await ada.call('chats.open', { who: bo.did })).id}`
+  const postDraft = {
+    place: placeOf({ initial: { items: [] }, share: undefined }),
+    text: '{"changes":{"comment":"Written at home"}}',
+  }
+  await ada.call('drafts.set', { place: chat, text: JSON.stringify({ key: 'home', text: 'At home' }) })
+  await ada.call('drafts.set', postDraft)
   await ada.stop()
 
   await page.goto(`${origin}/post/${id}`)
@@ -76,8 +87,12 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await page.getByRole('textbox').fill('I am')
   await page.keyboard.press('Control+Enter')
   await page.getByText('Waiting for your computer').waitFor()
+  await page.getByRole('textbox').fill('On the train')
+  await soon(() => isSaved(page)).toBe(true)
   await page.reload()
   await page.getByRole('log').getByText('I am').waitFor()
+  await soon(() => page.getByRole('textbox').inputValue()).toBe('On the train')
+  const chatAddress = page.url()
   for (const [path, shown] of [
     [`circles/${circle}`, 'Rye loaf'],
     ['people', '@bo'],
@@ -100,6 +115,16 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await soon(() => messagesAt(bo)).toContain('I am')
   await press(page, 'Review')
   expect(await page.getByRole('dialog').locator('textarea').first().inputValue()).toBe('Written on the train')
+  await press(page, 'Discard draft')
+  await page.getByRole('button', { name: 'Review' }).waitFor({ state: 'detached' })
+  await page.goto(`${origin}/feed`)
+  await press(page, 'New post')
+  await soon(() => page.getByRole('dialog').locator('textarea').first().inputValue()).toBe('Written at home')
+  await page.goto(chatAddress)
+  await soon(() => page.getByRole('textbox').inputValue()).toBe('At home\nOn the train')
+  await soon(async () => JSON.parse((await ada.call('drafts.get', { place: chat })).text).text).toBe('At home\nOn the train')
+  await page.reload()
+  await soon(() => page.getByRole('textbox').inputValue()).toBe('At home\nOn the train')
   for (const node of [ada, bo]) await exchanged(node, relays)
   expect(await bo.call('feed.thread', { id })).toMatchObject({ post: { likes: 1 }, replies: [{ text: 'Looks good' }] })
   expect([await messagesAt(bo), await feedIds(ada)]).toEqual([['I am', 'Coming on Sunday?'], [id]])

@@ -105,16 +105,13 @@ export function parseShareDraft(text: string): ShareDraft {
   }
 }
 
-/** The choices of two drafts cannot be combined. */
-export const keepNewer = (_: string, newer: string): string => newer
-
 /** The user's input in the share dialog. Undefined while it loads. Writing undefined discards it. */
 export function useShareDraft(opened: Opening) {
   const newKey = useNewKey()
   const [place] = useState(() => placeOf(opened))
-  const [text, writeOwn, read] = useSavedDraft(place, keepNewer)
+  const [text, writeOwn, read] = useSavedDraft(place)
   const isCollection = !opened.share && !opened.again && Boolean(opened.initial.headings?.length)
-  const [newest, writeNewest] = useSavedDraft(isCollection ? NEWEST_COLLECTION : place, keepNewer)
+  const [newest, writeNewest] = useSavedDraft(isCollection ? NEWEST_COLLECTION : place)
   const opening = { source: opened.initial, circle: opened.circle }
   function write(draft: string): void {
     writeOwn(draft)

@@ -8,7 +8,7 @@ import { useOfflineState } from '../../../app/offline-context.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { NEWEST_COLLECTION, useSavedDraft } from '../../../queries/drafts.ts'
 import { Row, RowFacts } from '../../row.tsx'
-import { keepNewer, parseShareDraft, type ShareDraft } from './share-draft.ts'
+import { parseShareDraft, type ShareDraft } from './share-draft.ts'
 import css from './waiting-drafts.module.css'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))
@@ -24,7 +24,7 @@ export default function DeviceDrafts() {
 /** The post of several parts that the user last arranged, and has neither sent nor discarded. */
 export function UnfinishedCollection() {
   const text = useText()
-  const [draft, , read] = useSavedDraft(NEWEST_COLLECTION, keepNewer)
+  const [draft, , read] = useSavedDraft(NEWEST_COLLECTION)
   return (
     <DraftList
       heading={text('redaction.part.unfinished')}

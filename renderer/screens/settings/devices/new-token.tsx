@@ -1,11 +1,14 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import type { z } from 'zod'
 import { assistantReads } from '../../../../node-core/contract/api/fields.ts'
 import { type ApiToken, tokenScopes, tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { useNow } from '../../../app/clock.tsx'
-import { useText } from '../../../app/language/language.tsx'
+import { type Text, useText } from '../../../app/language/language.tsx'
+import type { Call } from '../../../client.ts'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { InputError } from '../../../components/errors.ts'
 import { Checkbox, Field, Select } from '../../../components/forms/fields.tsx'
 import { Form } from '../../../components/forms/form.tsx'
 import { Notice } from '../../../components/notice.tsx'
@@ -16,6 +19,13 @@ import { TokenCircles } from './token-circles.tsx'
 import { TokenProjects } from './token-projects.tsx'
 
 const DAY = 86_400_000
+
+/** Refuses a name that is in use, because the lists of uploads and reads tell tokens apart by name. */
+export async function createToken(call: Call, text: Text, input: z.input<(typeof tokens)['tokens.create']['input']>) {
+  const { items } = await call(tokens['tokens.list'], {})
+  if (items.some(({ name }) => name === input.name.trim())) throw new InputError(text('tokens.name.taken'))
+  return await call(tokens['tokens.create'], input)
+}
 
 /** Creates an API token and shows its secret once. */
 export function NewToken({ close }: { close: () => void }) {
@@ -48,7 +58,7 @@ export function NewToken({ close }: { close: () => void }) {
           submit={text('tokens.create')}
           method={tokens['tokens.create']}
           action={(call, field, data) =>
-            call(tokens['tokens.create'], {
+            createToken(call, text, {
               name: field('name'),
               scopes: [
                 ...tokenScopes.slice(0, Number(field('scopes'))),

@@ -4,6 +4,7 @@ import { tokens } from '../../../../node-core/contract/api/tokens.ts'
 import { isLoopbackUrl } from '../../../../node-core/contract/loopback-url.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import { Disclosure } from '../../../components/forms/disclosure.tsx'
@@ -16,7 +17,7 @@ import { Modal } from '../../../components/overlays/modal.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { usePairings } from '../../../queries/devices.ts'
 import { useStatus } from '../../../queries/status.ts'
-import { expiryIn, TokenExpiry, TokenSecret } from './new-token.tsx'
+import { createToken, expiryIn, TokenExpiry, TokenSecret } from './new-token.tsx'
 import css from './new-upload-token.module.css'
 
 /** Creates a token that can only send conversations, and shows how to use it. */
@@ -39,7 +40,7 @@ export function NewUploadToken({ close }: { close: () => void }) {
           submit={text('tokens.create')}
           method={tokens['tokens.create']}
           action={(call, field) =>
-            call(tokens['tokens.create'], { name: field('name'), scopes: ['upload'], expires: expiryIn(field, now) })
+            createToken(call, text, { name: field('name'), scopes: ['upload'], expires: expiryIn(field, now) })
           }
           answered={({ token }) => setSecret(token)}
           cancel={close}
@@ -73,7 +74,7 @@ const Lines = ({ content, what }: { content: string; what: string }) => (
 )
 
 function Instructions({ secret }: { secret: string }) {
-  const text = useText()
+  const text = usePlaceText()
   const address = useUploadAddress()
   if (!address) return <Loading />
   const { origin, authority } = address

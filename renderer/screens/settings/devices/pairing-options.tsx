@@ -4,6 +4,7 @@ import { isLoopbackUrl } from '../../../../node-core/contract/loopback-url.ts'
 import { showCode } from '../../../../node-core/contract/pairing.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
@@ -14,6 +15,7 @@ import { Notice } from '../../../components/notice.tsx'
 import { isPublic } from '../../../connection/public-address.ts'
 import { useConnection } from '../../../queries/connection.ts'
 import type { Pairing } from '../../../queries/devices.ts'
+import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import css from './pair-device.module.css'
 import { QrCode } from './qr-code.tsx'
@@ -41,7 +43,9 @@ export function PairingOptions(props: {
   const { pairing, link, addresses, certificate, openNetwork, opening, opened } = props
   const web = useWebAddressDialog('phone')
   const trouble = useConnection()?.trouble
-  const text = useText()
+  const text = usePlaceText()
+  const isHosted = useIsHostedUser()
+  const setsAddress = !props.isRemote && !isHosted
   const intl = useIntl()
   const inBrowser = useSession() !== undefined && !props.isRemote
   const offered = [...new Set([...(inBrowser && !isLoopbackUrl(location.origin) ? [location.origin] : []), ...addresses])]
@@ -63,17 +67,21 @@ export function PairingOptions(props: {
       {closed && (
         <fieldset className={css.where}>
           <legend>{text('devices.add.where')}</legend>
-          <Button disabled={opening} onClick={openNetwork}>
-            {text('devices.add.home')}
-          </Button>
-          <p className={css.soft}>{text(opened ? 'devices.add.no-network' : 'devices.add.home.more')}</p>
-          {web.button(text('devices.add.anywhere'))}
-          <p className={css.soft}>{text('devices.add.anywhere.more')}</p>
+          {!isHosted && (
+            <>
+              <Button disabled={opening} onClick={openNetwork}>
+                {text('devices.add.home')}
+              </Button>
+              <p className={css.soft}>{text(opened ? 'devices.add.no-network' : 'devices.add.home.more')}</p>
+              {web.button(text('devices.add.anywhere'))}
+              <p className={css.soft}>{text('devices.add.anywhere.more')}</p>
+            </>
+          )}
           <Button onClick={props.toDeltaChat}>{text('delta.pair')}</Button>
           <p className={css.soft}>{text('delta.pair.more')}</p>
         </fieldset>
       )}
-      {isPublic(address) && !props.isRemote && trouble === 'address-down' && (
+      {isPublic(address) && setsAddress && trouble === 'address-down' && (
         <Notice kind="warning">
           <p>{text('address.down')}</p>
           {web.button(text('address.check'))}
@@ -133,7 +141,7 @@ export function PairingOptions(props: {
         />
       )}
       <p className={css.soft}>{text('devices.add.left', { time })}</p>
-      {scans && !props.isRemote && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
+      {scans && setsAddress && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
       {scans && (
         <div>
           <Button kind="quiet" onClick={props.toDeltaChat}>
