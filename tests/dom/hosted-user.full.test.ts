@@ -51,6 +51,13 @@ it('does not say in the help that the user’s own computer must be on', async (
   expect(screen.getByRole('main').textContent).not.toMatch(/your computer (is|has to be) on/i)
 })
 
+it('tells a hosted user in the help nothing that holds only for their own computer', async () => {
+  await openApp(bo, '/help')
+  await shows('this server’s operator can read yours')
+  await loaded()
+  expect(screen.getByRole('main').textContent).not.toMatch(/this machine|end-to-end|listens only|to a folder|In one folder/i)
+})
+
 it.each([
   ['/settings/storage', 'Free disk space'],
   ['/import/extension', 'Create the folder'],
@@ -60,6 +67,19 @@ it.each([
   await openApp(bo, path)
   await loaded()
   await expect.poll(() => screen.getByRole('main').textContent).not.toContain(words)
+})
+
+it('gives the page’s address for the extension', async () => {
+  await openApp(bo, '/import/extension')
+  await shows(bo.url)
+})
+
+it('gives the page’s address for MCP with a new token', async () => {
+  await openApp(bo, '/settings/api')
+  await press('New token')
+  await fill(screen.findByRole('textbox', { name: 'Name' }), 'Assistant')
+  await press('Create')
+  await shows(`${bo.url}/mcp`)
 })
 
 it('offers no way of pairing that would change the server’s network settings', async () => {

@@ -7,6 +7,7 @@ import { keepInView } from '../../components/keep-in-view.ts'
 import { Page as Column } from '../../components/page.tsx'
 import { HelpText, NestedSections, Page, PageSection } from '../../components/parts.tsx'
 import { SectionList } from '../../components/sections.tsx'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { DataFolder } from '../settings/data/data-folder.tsx'
 import css from './help.module.css'
 import { KeysHelp } from './keys.tsx'
@@ -38,6 +39,8 @@ type Topic = (typeof topics)[number]
 /** The help screen. */
 export default function Help() {
   const text = useText()
+  const isHosted = useIsHostedUser()
+  const shown = topics.filter((topic) => topic !== 'where' || !isHosted)
   // This screen loads lazily, after the browser has tried to scroll to the fragment.
   useEffect(() => keepInView(document.getElementById(location.hash.slice(1))), [])
   const answers: Readonly<Record<Topic, ReactNode>> = {
@@ -72,7 +75,7 @@ export default function Help() {
         <Link href="/settings/sessions">{text('help.browser.link')}</Link>
       </>
     ),
-    move: <MigrationHelp />,
+    move: isHosted ? <p>{text('help.move.server')}</p> : <MigrationHelp />,
     wrong: (
       <>
         <p>{text('help.wrong.text')}</p>
@@ -84,7 +87,7 @@ export default function Help() {
     <SectionList
       title={text('app.help')}
       name={text('help.topics')}
-      links={topics.map((topic) => ({ to: `#help-${topic}`, name: text(`help.${topic}`) }))}
+      links={shown.map((topic) => ({ to: `#help-${topic}`, name: text(`help.${topic}`) }))}
     />
   )
   return (
@@ -100,7 +103,7 @@ export default function Help() {
           )}
         </p>
         {list}
-        {topics.map((topic) => (
+        {shown.map((topic) => (
           <div key={topic} id={`help-${topic}`} className={css.topic}>
             <PageSection title={text(`help.${topic}`)}>
               <NestedSections value>{answers[topic]}</NestedSections>
@@ -193,12 +196,15 @@ function MigrationHelp() {
 
 function DataHelp() {
   const text = useText()
+  const isHosted = useIsHostedUser()
   return (
     <>
       <p>{text('settings.backup.make.text')}</p>
-      <p>
-        {text('settings.backup.own.text')} {text('settings.backup.own.stays')}
-      </p>
+      {!isHosted && (
+        <p>
+          {text('settings.backup.own.text')} {text('settings.backup.own.stays')}
+        </p>
+      )}
       <p>{text('settings.backup.or-export.text')}</p>
       <p>{text('settings.delete.conversation')}</p>
       <p>

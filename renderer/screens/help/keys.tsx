@@ -1,12 +1,16 @@
 import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import { Fact, Facts, PageSection } from '../../components/parts.tsx'
 import { useAccount } from '../../queries/account.ts'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useStatus } from '../../queries/status.ts'
 import { useKeychainName } from '../settings/keys/keychain-name.ts'
 
 /** Explains each key's purpose, location and the effect of losing it. */
 export function KeysHelp() {
-  const text = useText()
+  const text = usePlaceText()
+  // The other keys are the operator's concern.
+  const keys = useIsHostedUser() ? (['browser'] as const) : (['data', 'device', 'browser'] as const)
   const { data: account } = useAccount()
   const keychain = useKeychainName(useStatus().data?.keychain ?? '')
   return (
@@ -18,7 +22,7 @@ export function KeysHelp() {
         lost={text('settings.keys.words.lost')}
         stolen={text('settings.keys.words.stolen')}
       />
-      {(['data', 'device', 'browser'] as const).map((key) => (
+      {keys.map((key) => (
         <Key
           key={key}
           name={text(`settings.keys.${key}`)}

@@ -30,8 +30,8 @@ export function PrivacyHelp() {
           </p>
         )}
         {isConnected && <p>{text('settings.privacy.reach.connected')}</p>}
-        {status && (!isConnected || status.reach === 'network') && (
-          <p>{text(`settings.privacy.reach.${status.reach}`, { address: status.address ?? '' })}</p>
+        {status?.address && (!isConnected || status.reach === 'network') && (
+          <p>{text(`settings.privacy.reach.${status.reach}`, { address: status.address })}</p>
         )}
         <p>{text('settings.privacy.leaves.links')}</p>
         <p>{text('settings.privacy.leaves.files')}</p>

@@ -10,7 +10,7 @@ import { Select } from '../../components/forms/fields.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import { useSources } from '../../queries/library/sources.ts'
-import { useStatus } from '../../queries/status.ts'
+import { useNodeAddress } from '../../queries/node-address.ts'
 import { useWrite } from '../../queries/write.ts'
 import css from './extension-installation.module.css'
 
@@ -44,7 +44,7 @@ const Copyable = ({ line }: { line: string }) => (
 
 export function Installation() {
   const text = useText()
-  const address = useStatus().data?.address
+  const address = useNodeAddress()
   const installed = useSources().data?.extension
   const [browser, setBrowser] = useState(thisBrowser)
   const folder = useWrite(capture['extension-folder.write'])

@@ -1,7 +1,6 @@
 /** A phone and its computer in one home, a friend in another, and two mail relays between them. */
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { placeOf } from '../../../renderer/components/social/sharing/share-draft.ts'
 import { axeFindings } from '../../kit/browser/axe.ts'
 import { newNetworkPhone } from '../../kit/browser/network-phone.ts'
 import { press } from '../../kit/browser/social-browser.ts'
@@ -62,12 +61,8 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await page.getByText(/^\d{3}\b.*\(posts: 1\)/).waitFor()
   // The phone has not read these drafts.
   const chat = `chat ${(await ada.call('chats.open', { who: bo.did })).id}`
-  const postDraft = {
-    place: placeOf({ initial: { items: [] }, share: undefined }),
-    text: '{"changes":{"comment":"Written at home"}}',
-  }
   await ada.call('drafts.set', { place: chat, text: JSON.stringify({ key: 'home', text: 'At home' }) })
-  await ada.call('drafts.set', postDraft)
+  await ada.call('drafts.set', { place: 'share', text: JSON.stringify({ changes: { comment: 'Written at home' } }) })
   await ada.stop()
 
   await page.goto(`${origin}/post/${id}`)

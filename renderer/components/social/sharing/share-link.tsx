@@ -4,7 +4,7 @@ import { useIntl } from 'react-intl'
 import type { Share } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useRole } from '../../../queries/hosting.ts'
-import { useStatus } from '../../../queries/status.ts'
+import { useNodeAddress } from '../../../queries/node-address.ts'
 import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
 import { useWebAddressDialog } from '../../../screens/network/web-address/use-dialog.tsx'
 import { CopyButton } from '../../copy-button.tsx'
@@ -56,7 +56,7 @@ export function ShareLink(props: MakeProps) {
   const { share, failure } = props
   const text = useText()
   const intl = useIntl()
-  const own = useStatus().data?.address ?? ''
+  const own = useNodeAddress() ?? ''
   const hasAddress = Boolean(useWebAddress(share.reachable !== undefined)?.url)
   if (share.reachable === undefined || share.state === 'expired') return null
   const target = share.link ?? share.url

@@ -4,6 +4,7 @@ import { useIntl } from 'react-intl'
 import { type DeltaChatStatus, deltaChat, phoneNotices } from '../../../../node-core/contract/api/social/delta-chat.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { usePlaceText } from '../../../app/language/place-text.ts'
 import { Button } from '../../../components/button.tsx'
 import { ActionButton } from '../../../components/forms/action-button.tsx'
 import { Select } from '../../../components/forms/fields.tsx'
@@ -24,7 +25,7 @@ import { QrCode } from './qr-code.tsx'
 type Phone = DeltaChatStatus['phones'][number]
 
 export function PairDeltaChat({ close }: { close: () => void }) {
-  const text = useText()
+  const text = usePlaceText()
   const status = useDeltaChat()
   const mail = useMailStatus()?.state
   const [approvedId, setApprovedId] = useState<string>()

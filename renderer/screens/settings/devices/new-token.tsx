@@ -14,7 +14,7 @@ import { Form } from '../../../components/forms/form.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Modal } from '../../../components/overlays/modal.tsx'
-import { useStatus } from '../../../queries/status.ts'
+import { useNodeAddress } from '../../../queries/node-address.ts'
 import { TokenCircles } from './token-circles.tsx'
 import { TokenProjects } from './token-projects.tsx'
 
@@ -33,7 +33,7 @@ export function NewToken({ close }: { close: () => void }) {
   const intl = useIntl()
   const now = useNow(60_000)
   const [created, setCreated] = useState<ApiToken & { token: string }>()
-  const address = useStatus().data?.address
+  const address = useNodeAddress()
   return (
     <Modal title={text('tokens.new')} close={close}>
       {created ? (
