@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { push } from '../../../node-core/contract/api/social/push.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { usePlaceText } from '../../app/language/place-text.ts'
 import type { Call } from '../../client.ts'
 import { useShownError } from '../../components/errors.ts'
 import { Choice } from '../../components/forms/choice.tsx'
@@ -16,7 +17,7 @@ const modes = ['off', 'plain', 'content'] as const
 type Mode = (typeof modes)[number]
 
 export function PushSettings() {
-  const text = useText()
+  const text = usePlaceText()
   return (
     <PageSection title={text('push.title')}>
       <p>{text('push.text')}</p>

@@ -90,7 +90,7 @@ export default function Welcome() {
   }
   /** The step's own button is the filled one, until the step is done. */
   const buttons = (back: Step, next: Step | undefined, isDone = false, isFilled = isDone): ReactNode => (
-    <div className={css.actions}>
+    <div className={css.actions} data-step-actions>
       <Button kind="quiet" className={css.skip} onClick={() => go(pathOf(back))}>
         {text('welcome.back')}
       </Button>
